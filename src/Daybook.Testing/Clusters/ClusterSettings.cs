@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Projections;
 using Daybook.Scheduling;
 
@@ -66,6 +67,9 @@ public sealed record ClusterSettings
 
     /// <summary>Wraps the store of read models for each process, so that a test sees every commit.</summary>
     internal Func<IProjectionSink, IProjectionSink> WatchSink { get; init; } = static sink => sink;
+
+    /// <summary>Wraps the coordination records for each process, so that a test sees every read and write.</summary>
+    internal Func<ICoordinator, ICoordinator> WatchRecords { get; init; } = static records => records;
 
     /// <summary>Changes what is written to a coordination record, given its key, for a seeded bug.</summary>
     internal Func<string, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Tamper { get; init; } = static (_, value) => value;

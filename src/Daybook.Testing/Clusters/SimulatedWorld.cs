@@ -60,7 +60,8 @@ internal sealed class SimulatedWorld
         (own ?? _builder).UseScheduler(process).UseSubjectKeysByDefault(_subjectKeys)
             .UseLedgers(_ => new(Settings.HasLinks ? LedgersBehind(node[LinkTarget.Ledgers], process) : Ledgers.For(process)))
             .UseCoordinator(_ => new(new ProcessCoordinator(
-                session.Link.Choose(_records, () => new()), session.Link.Choose(_leases, () => new(default)), session, Settings.Tamper)))
+                Settings.WatchRecords(session.Link.Choose(_records, () => new())), session.Link.Choose(_leases, () => new(default)),
+                session, Settings.Tamper)))
             .UseProjectionSink(_ => new(Settings.HasLinks ? SinkBehind(node[LinkTarget.ReadModels], process)
                 : Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : Settings.WatchSink(_projections)));
         return _books.Start(process.Time, new SimulatedTransport(process, Faults).Send, node.Network, own);

@@ -61,6 +61,7 @@ public sealed class SeparatedFolderTests : IDisposable
             var naming = (await records.ReadAsync(BookKeys.Naming))!;
             await records.UpdateAsync(naming.Key, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest), naming.Version);
             await records.CreateAsync("replicas/members", "{}"u8.ToArray());
+            await records.CreateAsync(BookKeys.Assignment, "{}"u8.ToArray());
         }
         await SeparateAsync();
 
@@ -68,6 +69,7 @@ public sealed class SeparatedFolderTests : IDisposable
         Assert.Equal("""{"format":2,"naming":"Exact","mixed":false,"level":"0.3.0"}""", await TextOfAsync(copy, "book/naming"));
         Assert.Equal("""{"format":1}""", await TextOfAsync(copy, "side-effects-off"));
         Assert.Empty(await copy.ListAsync("replicas"));
+        Assert.Null(await copy.ReadAsync(BookKeys.Assignment));
     }
 
     [Theory]

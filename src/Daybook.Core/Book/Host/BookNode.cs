@@ -37,6 +37,9 @@ internal sealed class BookNode(
 
     public required ServingWatch Serving { get; init; }
 
+    /// <inheritdoc cref="BuildLeads.Of"/>
+    public required Func<int[]?> Leads { get; init; }
+
     /// <inheritdoc cref="Core.Log.CurrentLevel"/>
     public Version Level => CurrentLevel.Value;
 

@@ -14,6 +14,7 @@ internal abstract class PartitionPlacer<TNode>
     private readonly BookNode _book;
     private readonly TNode _self;
     private readonly MemberSurvey<TNode> _survey;
+    private readonly AssignmentKeeper<TNode> _assignment;
     private readonly PartitionMover<TNode> _mover;
     private readonly SinkComparison _sinks = new();
     private volatile bool _isAdmitted;
@@ -21,8 +22,9 @@ internal abstract class PartitionPlacer<TNode>
     protected PartitionPlacer(BookNode book, TNode self, Scheduler scheduler, TimeProvider time)
     {
         (_book, _self, _mover) = (book, self, new PartitionMover<TNode>(book, PrepareAsync));
-        _survey = new MemberSurvey<TNode>(
-            book, node => new(node, AddressOf(node), IsOlder(node)), AskAsync, new BoundedCall(scheduler, time), time);
+        var calls = new BoundedCall(scheduler, time);
+        _assignment = new AssignmentKeeper<TNode>(book, calls, time);
+        _survey = new MemberSurvey<TNode>(book, _assignment, node => new(node, AddressOf(node), IsOlder(node)), AskAsync, calls, time);
         book.Serving.Exclusion = NotAdmitted();
     }
 
@@ -42,7 +44,7 @@ internal abstract class PartitionPlacer<TNode>
     public DaybookException? WhyNotAdmitted => _isAdmitted ? null : Refusal ?? NotAdmitted();
 
     /// <summary>A node that got partitions during an outage of the sink keeps them while it compares.</summary>
-    private NodeStatus Own => _book.Status with
+    private NodeStatus Own => _assignment.AddTo(_book.Status) with
     {
         IsAdmitted = _isAdmitted,
         SinkMatch = _book.Serving.Sink.Mark is null || (_sinks.Result == SinkMatch.Unchecked && _book.OwnsAny) ? default : _sinks.Result,
@@ -84,6 +86,7 @@ internal abstract class PartitionPlacer<TNode>
         if (members.Length > 1)
             _book.WarmUp();
         _mover.Apply(places, self, view);
+        _assignment.Store(members, view, self, stopping);
     }
 
     /// <summary>Hands all partitions over, after the last round.</summary>
@@ -96,7 +99,7 @@ internal abstract class PartitionPlacer<TNode>
             await _mover.LeaveAsync(places).ConfigureAwait(false);
     }
 
-    /// <summary>Stays the same when the member restarts, so that it gets the partitions that it had.</summary>
+    /// <summary>Stays the same when the member restarts, so that it gets the partitions that operators have moved to it.</summary>
     protected abstract string AddressOf(TNode node);
 
     /// <summary>Returns the member's <see cref="Report"/>. It may fail, or never end.</summary>
@@ -137,7 +140,7 @@ internal abstract class PartitionPlacer<TNode>
 
     private KnownNode<TNode>[] Publish(MemberView<TNode> view)
     {
-        var places = view.Place(_book.Partitions, _book.Moved);
+        var places = _assignment.Place(view);
         (Serving, Places) = ([.. view.Serving.Select(each => each.Node)], Array.ConvertAll(places, each => each.Node));
         return places;
     }

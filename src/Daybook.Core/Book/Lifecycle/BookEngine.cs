@@ -237,6 +237,7 @@ internal sealed class BookEngine
             Storage = Storage,
             CurrentLevel = Level,
             Serving = new ServingWatch(this, Network is null ? null : _agreement),
+            Leads = () => BuildLeads.Of(Projections),
         };
     }
 

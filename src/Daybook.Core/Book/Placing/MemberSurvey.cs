@@ -3,16 +3,18 @@ using Daybook.Scheduling;
 
 namespace Daybook;
 
-/// <summary>Keeps the status of all members and the moves of operators up to date. A round does not wait for a slow response, which
-/// then counts for the next one.</summary>
+/// <summary>Keeps the status of all members, the assignment and the moves of operators up to date. A round does not wait for a slow
+/// response, which then counts for the next one.</summary>
 /// <param name="book">The book in this process.</param>
+/// <param name="assignment">Reads the stored assignment.</param>
 /// <param name="meet">Describes a new member.</param>
 /// <param name="ask">Requests the status of a member.</param>
 /// <param name="calls">Limits the time of each request.</param>
 /// <param name="time">The clock.</param>
 [Unsupervised("Each call is bounded, and the placement job reads its result.")]
 internal sealed class MemberSurvey<TNode>(
-    BookNode book, Func<TNode, KnownNode<TNode>> meet, Func<KnownNode<TNode>, Task<NodeStatus>> ask, BoundedCall calls, TimeProvider time)
+    BookNode book, AssignmentKeeper<TNode> assignment, Func<TNode, KnownNode<TNode>> meet, Func<KnownNode<TNode>, Task<NodeStatus>> ask,
+    BoundedCall calls, TimeProvider time)
     where TNode : notnull
 {
     private readonly Dictionary<TNode, KnownNode<TNode>> _known = [];
@@ -34,7 +36,7 @@ internal sealed class MemberSurvey<TNode>(
             member.Asking = calls.TryAsync(token => AskAsync(member, token), stopping);
         if (_reading.IsCompleted)
             _reading = ReadMovesAsync(stopping);
-        var responses = Task.WhenAll([_reading, .. members.Select(each => each.Asking)]);
+        var responses = Task.WhenAll([_reading, assignment.RefreshAsync(members, stopping), .. members.Select(each => each.Asking)]);
         await calls.EndsWithinAsync(responses, ServingTimes.Round / 2, stopping).ConfigureAwait(false);
         stopping.ThrowIfCancellationRequested();
 

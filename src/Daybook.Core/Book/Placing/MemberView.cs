@@ -24,7 +24,7 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
     private IEnumerable<KnownNode<TNode>> Comparable =>
         members.Where(each => each.Status is not { Location: { } location } status || location != own.Location || status.Book == own.Book);
 
-    /// <summary>The member of each partition; empty if there is none.</summary>
+    /// <summary>The member of each partition below the level of the stored assignment; empty if there is none.</summary>
     public KnownNode<TNode>[] Place(int partitions, IReadOnlyDictionary<int, string> moved)
     {
         if (!members.Any(each => each.IsOlder))

@@ -44,6 +44,18 @@ internal sealed record NodeStatus
     /// <summary>The bits of its claims; null for a node of 0.3.0.</summary>
     public byte[]? Claimed { get; init; }
 
+    /// <summary>Its <see cref="BuildLeads"/>; null if unknown. This member and the next two are sent from level 0.6.0 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int[]? Leads { get; init; }
+
+    /// <summary>The <see cref="Assignment.Generation"/> that it has read last.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Generation { get; init; }
+
+    /// <summary>The <see cref="Assignment.Digest"/> of the assignment that it acts on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong Plan { get; init; }
+
     /// <summary>The status of this process, which must have been probed.</summary>
     public static NodeStatus Of(BookNode node, BookModel model)
     {

@@ -1,9 +1,9 @@
 namespace Daybook;
 
 /// <summary>
-/// Decides which node should have which partition: rendezvous hashing, with no node getting more than its share unless an operator wants
-/// that. Every node and release computes the same from the same addresses, and a node that comes or goes moves few partitions besides its
-/// own (Thaler and Ravishankar 1998; Mirrokni et al. 2018).
+/// Places partitions while no assignment is stored: rendezvous hashing, with no node getting more than its share unless an operator wants
+/// that (Thaler and Ravishankar 1998; Mirrokni et al. 2018). Older releases compute the same from the same addresses, so it must not
+/// change.
 /// </summary>
 internal static class PartitionPlaces
 {

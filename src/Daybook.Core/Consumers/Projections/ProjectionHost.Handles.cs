@@ -11,6 +11,12 @@ public sealed partial class ProjectionHost
     /// <summary>Whether another process writes a build for the partitions of this one.</summary>
     internal bool HasRemoteLead => Array.Exists(_builds.All, build => HandleOf(build.Writer) is { Order.IsOrdered: true, Lead: null });
 
+    /// <summary>Whether a build has one runner for all partitions, in whichever process; null until the sinks have said so.</summary>
+    internal bool? HasOrderedBuild =>
+        Array.Exists(_builds.All, build => build.IsAtomic || HandleOf(build.Writer).Order is { IsOrdered: true }) ? true
+        : Array.Exists(_builds.All, build => HandleOf(build.Writer).Order is { IsByPartition: false }) ? null
+        : false;
+
     /// <summary>The <see cref="BuildHandle.Order"/> of a projection's current build.</summary>
     internal BuildOrder? OrderOf(string projection) => CurrentOf(projection) is { } writer ? HandleOf(writer).Order : null;
 

@@ -34,6 +34,7 @@ public static class BookSeparation
 
         await new OffloadedLedgers(coordinator).LeaveRootsAsync(cancellationToken).ConfigureAwait(false);
         await DeleteAsync(coordinator, BookKeys.Placements, cancellationToken).ConfigureAwait(false);
+        await DeleteAsync(coordinator, BookKeys.Assignment, cancellationToken).ConfigureAwait(false);
         foreach (var prefix in BookKeys.OfReplicas)
         {
             foreach (var key in await coordinator.ListAsync(prefix, cancellationToken).ConfigureAwait(false))

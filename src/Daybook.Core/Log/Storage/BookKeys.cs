@@ -24,6 +24,9 @@ internal static class BookKeys
     /// <summary>The silos to which an operator has moved partitions.</summary>
     public const string Placements = "places";
 
+    /// <summary>Which silo should have which partition.</summary>
+    public const string Assignment = "assignment";
+
     /// <summary>The nodes that ask others to serve in their place.</summary>
     public const string Handovers = "handovers";
 
@@ -81,8 +84,8 @@ internal static class BookKeys
     /// <summary>
     /// What each kind of copy does with each record. A rebuilt record is written from the copy's own ledgers and id. A record that is not
     /// listed stays behind: <see cref="UnderStore"/>, <see cref="FormerRoots"/>, <see cref="Offloaded"/>, <see cref="Placements"/>,
-    /// <see cref="Handovers"/>, <see cref="Attempts"/>, <see cref="FeatureCaches"/>, <see cref="Damaged"/>, <see cref="Ceilings"/>, and the
-    /// checks, which must run again on a copy.
+    /// <see cref="Assignment"/>, <see cref="Handovers"/>, <see cref="Attempts"/>, <see cref="FeatureCaches"/>, <see cref="Damaged"/>,
+    /// <see cref="Ceilings"/>, and the checks, which must run again on a copy.
     /// </summary>
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [
