@@ -11,6 +11,12 @@ public sealed record ClusterSettings
     public int Nodes { get; init; } = 3;
 
     /// <summary>
+    /// How many partitions the book has, such as the number that your application uses; 1 to 4,096. Default null: each seed chooses 1 to 4,
+    /// which keeps runs short, and <see cref="DaybookOptions.Partitions"/> is ignored.
+    /// </summary>
+    public int? Partitions { get; init; }
+
+    /// <summary>
     /// Whether the book's partitions are spread over all simulated processes, so that transactions cross the network. Default false: one
     /// process owns every partition and the others stand by.
     /// </summary>

@@ -31,7 +31,7 @@ internal sealed class SimulatedWorld
             SkipsFlush = settings.Bug == ClusterBug.SkippedFlush ? static _ => true : settings.SkipsFlush,
         };
         Faults = new SimulatedFaults(Random);
-        Partitions = settings.KeepsOptions ? builder.Setup.Options.Partitions : Random.Next(1, 5);
+        Partitions = settings.Partitions ?? (settings.KeepsOptions ? builder.Setup.Options.Partitions : Random.Next(1, 5));
         builder.Configure(options => options.Partitions = Partitions);
         _books = new BookSimulation(builder, Random) { KeepsLimits = settings.KeepsOptions };
     }
