@@ -14,6 +14,8 @@ namespace Daybook;
 internal sealed class BookNode(
     PartitionRouter router, PartitionServer server, MessageInbox inbox, MovedPartitions moved, CurrentModel models, Func<Guid> book)
 {
+    private readonly OwnClaims _claims = new(router);
+
     /// <summary>The id of the book.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
     public Guid Book => book();
@@ -69,9 +71,7 @@ internal sealed class BookNode(
     public int Partitions => router.Map.Count;
 
     /// <summary>What this process tells the others about its partitions.</summary>
-    public Claims Claims => Ownership is ElectedOwnership
-        ? Claims.Of(OwnsBook ? Partitions : 0, static _ => Claim.Owning)
-        : Claims.Of(Partitions, partition => Owns(partition) ? Claim.Owning : router.IsStarted(partition) ? Claim.Waiting : Claim.None);
+    public Claims Claims => Ownership is not ElectedOwnership ? _claims.ByPartition : OwnsBook ? _claims.All : default;
 
     /// <inheritdoc cref="MovedPartitions.Now"/>
     public IReadOnlyDictionary<int, string> Moved => moved.Now;

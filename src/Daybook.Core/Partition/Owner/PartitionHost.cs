@@ -40,10 +40,21 @@ internal sealed partial class PartitionHost(
     public PartitionId Id => id;
 
     /// <summary>The present owner; null between ownerships.</summary>
-    public PartitionOwner? Owner => _owner;
+    public PartitionOwner? Owner
+    {
+        get => _owner;
+        private set
+        {
+            _owner = value;
+            Changed?.Invoke();
+        }
+    }
 
     /// <summary>Whether this process is to own the partition.</summary>
     public bool IsStarted => Volatile.Read(ref _started) != 0;
+
+    /// <summary>Called after <see cref="Owner"/> or <see cref="IsStarted"/> has changed.</summary>
+    public Action? Changed { private get; init; }
 
     public bool IsTakingOver { get; private set; }
 
@@ -58,8 +69,10 @@ internal sealed partial class PartitionHost(
     /// <summary>Starts the ownerships; once.</summary>
     public void Start()
     {
-        if (Interlocked.Exchange(ref _started, 1) == 0)
-            _running = RunAsync(_stopping.Token);
+        if (Interlocked.Exchange(ref _started, 1) != 0)
+            return;
+        Changed?.Invoke();
+        _running = RunAsync(_stopping.Token);
     }
 
     public void Post(PartitionInput input)
@@ -263,7 +276,7 @@ internal sealed partial class PartitionHost(
         IsTakingOver = false;
         if (!_firstOwner.IsSettled)
             BeganEmpty = journal.RecoveredNext.Value == 0;
-        _owner = owner;
+        Owner = owner;
         owner.Start(); // only now: what it asks may be answered before this line returns, and the answer needs an owner to go to
         LogOwned(id, journal.Epoch, journal.RecoveredNext);
         ChainWarning.LogIfLong(_logger, id, services.Map.Count, journal.Manifest.PagedLength);
@@ -284,7 +297,7 @@ internal sealed partial class PartitionHost(
         var failure = await ended.Task.ConfigureAwait(false);
         using var leaving = BookTelemetry.Release(id);
         _former.Keep(state);
-        _owner = null;
+        Owner = null;
         if (stopping.IsCancellationRequested)
         {
             if (index.IsRunning || heads.IsRunning || owner.Summaries.IsRunning) // a promotion copies the manifest next

@@ -17,6 +17,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private readonly ITransport _transport;
     private readonly Action<TransactionMessage> _deliver;
     private int _era;
+    private long _changes;
 
     /// <param name="services">What the partitions share.</param>
     /// <param name="owned">Receives every new owner.</param>
@@ -31,6 +32,10 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     /// <summary>Ends the waits of clients when the book is closed.</summary>
     public BookClosing Closing { get; }
+
+    /// <summary>Grows after each change of <see cref="Owns"/> or <see cref="IsStarted"/>, for those who cache what follows from them.
+    /// </summary>
+    public long Changes => Interlocked.Read(ref _changes);
 
     public SequenceClock Clock => _services.Sequencer.Clock;
 
@@ -86,6 +91,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         if (!_hosts[partition.Value].IsStarted)
             return;
         var stopped = Interlocked.Exchange(ref _hosts[partition.Value], NewHost(partition));
+        NoteChange();
         await stopped.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -188,7 +194,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     }
 
     private PartitionHost NewHost(PartitionId partition) =>
-        new(partition, _services, Send, Announce, AnnounceDown);
+        new(partition, _services, Send, Announce, AnnounceDown) { Changed = NoteChange };
+
+    private void NoteChange() => Interlocked.Increment(ref _changes);
 
     private void Send(TransactionMessage message)
     {
