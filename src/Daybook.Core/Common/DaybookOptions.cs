@@ -92,8 +92,8 @@ public sealed partial class DaybookOptions
     public int MaxStreamsPerTransaction { get; set; } = 100;
 
     /// <summary>
-    /// The maximum number of concurrent requests; at least 1. Further requests fail with <see cref="ErrorCode.Overloaded"/>. Default
-    /// 100,000; 10,000 in an Orleans client.
+    /// The maximum number of concurrent commands and reads of aggregates or streams; at least 1. Further ones fail with
+    /// <see cref="ErrorCode.Overloaded"/>. Default 100,000; 10,000 in an Orleans client.
     /// </summary>
     public int MaxRequestsInFlight { get; set; } = 100_000;
 

@@ -53,7 +53,7 @@ internal sealed class BookEngine
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Feeds = NewFeeds();
         Local = new LocalPartitionClient(
-            Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
+            Router, AdmissionLimit.For(options, scheduler, time), Projections,
             NewTruncation(), _agreement,
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
                 new SubscriptionHistory(plan.Logger, time)))

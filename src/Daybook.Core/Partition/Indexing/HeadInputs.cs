@@ -40,6 +40,8 @@ internal sealed class ListRequest(string prefix, ListCursor from) : Request<Head
     public NameRange Range { get; init; } = new(prefix, from.After);
 
     public ListCursor From => from;
+
+    protected override RequestClass Class => RequestClass.Application;
 }
 
 /// <summary>Where a listing of a partition's streams continues. The default value is its beginning, and stands for its end too.</summary>

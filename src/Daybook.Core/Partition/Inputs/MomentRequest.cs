@@ -10,6 +10,8 @@ internal sealed class MomentRequest(Target[] targets) : Request<Moment>
 
     /// <summary>The query that runs on the states and may look up more; null for a plain read. It has the result afterwards.</summary>
     public WriteRequest? Query { get; init; }
+
+    protected override RequestClass Class => RequestClass.Application;
 }
 
 /// <summary>The states that some streams had while all of them were locked.</summary>

@@ -15,4 +15,7 @@ internal sealed class ReadRequest(StreamId stream, AggregateModel? model) : Requ
 
     /// <summary>What the stream's head should learn of its times, once it is resolved.</summary>
     public StreamSurvey? Survey { get; init; }
+
+    /// <summary>A look that skips the lock is made for a command or a read that counts already.</summary>
+    protected override RequestClass Class => SkipsLock ? RequestClass.Engine : RequestClass.Application;
 }

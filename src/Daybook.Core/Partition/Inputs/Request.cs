@@ -17,13 +17,16 @@ internal abstract class Request : PartitionInput
 
     public bool IsComplete => Volatile.Read(ref _isComplete) != 0;
 
+    /// <summary>Which bound it counts against. It must not change while the request is in flight.</summary>
+    protected virtual RequestClass Class => RequestClass.Engine;
+
     protected ref ManualResetValueTaskSourceCore<bool> Completion => ref _completion;
 
     /// <summary>Counts as in flight from now until it completes.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>.</exception>
     public void Enter(AdmissionLimit admission)
     {
-        admission.Enter();
+        admission.Enter(Class);
         _admission = admission;
     }
 
@@ -36,7 +39,7 @@ internal abstract class Request : PartitionInput
     {
         if (Interlocked.Exchange(ref _isComplete, 1) != 0)
             return;
-        _admission?.Leave();
+        _admission?.Leave(Class);
         if (error is not null)
         {
             _completion.SetException(error);

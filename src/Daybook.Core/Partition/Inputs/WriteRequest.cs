@@ -165,6 +165,8 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>What it is called in errors.</summary>
     public abstract string Name { get; }
 
+    protected override RequestClass Class => RequestClass.Application;
+
     /// <summary>The error for events that cannot be recorded.</summary>
     public virtual DaybookException Unrecordable(DaybookException why) =>
         new(ErrorCode.HandlerFailed, $"The decision of the handler of '{Name}' cannot be recorded: {why.Message}", why);

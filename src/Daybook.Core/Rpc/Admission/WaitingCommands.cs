@@ -15,6 +15,8 @@ internal sealed class WaitingCommand(WriteRequest command) : Request<WindowSlot>
     /// <summary>Whether the window waits for <see cref="Release"/> to return.</summary>
     public bool IsBeingReleased => _isBeingReleased;
 
+    protected override RequestClass Class => RequestClass.Application;
+
     /// <summary>Has it sent, on this thread.</summary>
     public void Release(WindowSlot slot)
     {

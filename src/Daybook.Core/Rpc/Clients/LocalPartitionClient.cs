@@ -89,7 +89,7 @@ internal sealed class LocalPartitionClient(
     /// <summary>Asks all at once, as one request in flight. One after another, each would wait for a commit of its own.</summary>
     private async Task ConfirmAsync((PartitionId Partition, Epoch Epoch)[] participants)
     {
-        admission.Enter();
+        admission.Enter(RequestClass.Application);
         try
         {
             var requests = Array.ConvertAll(participants, static each => new ConfirmRequest(each.Epoch));
@@ -100,7 +100,7 @@ internal sealed class LocalPartitionClient(
         }
         finally
         {
-            admission.Leave();
+            admission.Leave(RequestClass.Application);
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class RpcSender(
     Func<Guid> book, DaybookOptions options, RpcCall call, Scheduler scheduler, TimeProvider time)
 {
     private readonly Retries _retries = new(options.RequestTimeout, scheduler, time);
-    private readonly AdmissionLimit _admission = new(options.MaxRequestsInFlight, scheduler, time);
+    private readonly AdmissionLimit _admission = AdmissionLimit.For(options, scheduler, time);
     private readonly CommandProgress[] _progress = [.. Enumerable.Range(0, options.Partitions).Select(_ => new CommandProgress(time))];
 
     /// <summary>Bounds the requests under way.</summary>
@@ -66,7 +66,7 @@ internal sealed class RpcSender(
         finally
         {
             progress.End(outcome, error, time.GetTimestamp());
-            _admission.Leave();
+            _admission.Leave(command.Class);
             slot.Leave(outcome, command.StartedAt);
         }
     }
@@ -74,7 +74,7 @@ internal sealed class RpcSender(
     /// <summary>Asks anything else. The timeout starts again whenever the owner responds that it is still working.</summary>
     public async ValueTask<TResponse> AskAsync<TResponse>(RpcRequest<TResponse> request, CancellationToken cancellationToken)
     {
-        _admission.Enter();
+        _admission.Enter(request.Class);
         try
         {
             var (ticket, frame) = (request.MayBeSlow ? scheduler.NewId() : default(Guid?), default(byte[]));
@@ -91,7 +91,7 @@ internal sealed class RpcSender(
         }
         finally
         {
-            _admission.Leave();
+            _admission.Leave(request.Class);
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed class RpcSender(
             var spent = Instant.Now(time).Since(command.StartedAt);
             if (spent >= options.RequestTimeout)
                 throw PartitionErrors.WaitedTooLong(command.Partition);
-            _admission.Enter();
+            _admission.Enter(command.Class);
             return spent;
         }
         catch (DaybookException)

@@ -11,6 +11,8 @@ internal sealed class AsOfRpc(PartitionId partition, StreamId stream, AggregateM
 {
     public override bool Writes => false;
 
+    public override RequestClass Class => RequestClass.Application;
+
     public override bool MayBeSlow => true;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no aggregate has such streams here.</exception>

@@ -12,6 +12,8 @@ internal sealed class DatedRecordsRpc(PartitionId partition, StreamId stream, As
 
     public override bool Writes => false;
 
+    public override RequestClass Class => RequestClass.Application;
+
     public override bool MayBeSlow => true;
 
     public static DatedRecordsRpc Read(ref RecordDecoder decoder) =>

@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
@@ -14,6 +15,8 @@ internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVe
     private const int EnoughBytes = 256 * 1024;
 
     public override bool Writes => false;
+
+    public override RequestClass Class => RequestClass.Application;
 
     public override bool MayBeSlow => true;
 

@@ -14,6 +14,8 @@ internal sealed class MomentRpc(PartitionId partition, Target[] targets) : RpcRe
 
     public override bool Writes => false;
 
+    public override RequestClass Class => RequestClass.Application;
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no aggregate has such streams here.</exception>
     public static MomentRpc Read(ref RecordDecoder decoder, BookModel model)
     {

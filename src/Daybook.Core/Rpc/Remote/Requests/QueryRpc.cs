@@ -11,6 +11,8 @@ internal sealed class QueryRpc(WriteRpc sent) : RpcRequest<byte[]?>(RpcKind.Quer
 
     public override bool Writes => false;
 
+    public override RequestClass Class => RequestClass.Application;
+
     public override IntroductionRpc? Introduction() => sent.Introduction();
 
     public override void Write(RecordEncoder encoder) => sent.Write(encoder);

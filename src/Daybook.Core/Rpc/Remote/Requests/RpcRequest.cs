@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
@@ -53,6 +54,9 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
     /// <summary>Whether it may change anything. Only then is it in doubt when no response comes; a read fails as transient. Neither value
     /// is a safe default.</summary>
     public abstract bool Writes { get; }
+
+    /// <summary>Which bound of its sender it counts against.</summary>
+    public virtual RequestClass Class => RequestClass.Engine;
 
     /// <summary>Whether the response comes only after something has happened, however long that takes:
     /// it is asked again until then.</summary>

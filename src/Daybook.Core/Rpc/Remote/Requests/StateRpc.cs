@@ -10,6 +10,8 @@ internal sealed class StateRpc(PartitionId partition, StreamId stream, Aggregate
 {
     public override bool Writes => false;
 
+    public override RequestClass Class => RequestClass.Application;
+
     /// <summary>The owner caches the present state, so a repeated read finds it. An earlier one is folded for each read.</summary>
     public override bool MayBeSlow => at is not null;
 

@@ -14,6 +14,8 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCurso
 
     public override bool Writes => false;
 
+    public override RequestClass Class => RequestClass.Application;
+
     public override bool MayBeSlow => true;
 
     public static StreamsRpc Read(ref RecordDecoder decoder) =>

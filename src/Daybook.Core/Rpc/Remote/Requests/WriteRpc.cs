@@ -10,6 +10,8 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
 {
     public override bool Writes => true;
 
+    public override RequestClass Class => RequestClass.Application;
+
     public CommandId Id => request.Id;
 
     public WriteRequest Request => request;
