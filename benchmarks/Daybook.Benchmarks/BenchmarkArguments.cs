@@ -44,6 +44,9 @@ internal sealed record BenchmarkArguments
     /// <summary>How many nodes a simulated cluster has.</summary>
     public int Nodes { get; init; } = 3;
 
+    /// <summary>Whether the projections of <c>simulated-application</c> run by partition instead of in the book's order.</summary>
+    public bool ByPartition { get; init; }
+
     /// <summary>How many events a book is filled with; null for the scenario's own number.</summary>
     public long? Events { get; init; }
 

@@ -37,6 +37,8 @@ internal sealed class BenchmarkOptions
     private readonly Option<double?> _crossing = new("--crossing") { HelpName = "SHARE", CustomParser = ParseShare,
         Description = "The share of transfers that go to another group, such as 0.1." };
     private readonly Option<int> _nodes = Positive("--nodes", "How many nodes a simulated cluster has.", s_default.Nodes);
+    private readonly Option<bool> _byPartition =
+        new("--by-partition") { Description = "The projections of simulated-application give up the book's order." };
     private readonly Option<long> _events = Positive("--events", "How many events a book is filled with.", 0L);
     private readonly Option<long[]> _counts = new("--count") { HelpName = "N", AllowMultipleArgumentsPerToken = true,
         Description = "How many payments a book gets. Several numbers compare books of those sizes.",
@@ -83,7 +85,7 @@ internal sealed class BenchmarkOptions
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
-            _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing,
+            _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing, _byPartition,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -106,6 +108,8 @@ internal sealed class BenchmarkOptions
         { Scenario: not "application" } and ({ Budget: not null } or { Store: not null }) =>
             "--budget and --store apply only to application.",
         { TimeOrdered: true, Scenario: not "payments" } => "--time-ordered applies only to payments.",
+        { ByPartition: true, Scenario: not "simulated-application" } => "--by-partition applies only to simulated-application.",
+        { Accounts: < 2, Scenario: "simulated-application" } => "simulated-application needs at least 2 --accounts.",
         _ when arguments.Counts.Any(count => count <= 0) => "--count needs numbers greater than 0.",
         { IsTransfer: true } when arguments.Accounts < (arguments.Fee ? 3 : 2) => "Transfers need at least 2 --accounts, or 3 with --fee.",
         _ => AccountGroups.MistakeIn(arguments),
@@ -129,6 +133,7 @@ internal sealed class BenchmarkOptions
         Fee = words.GetValue(_fee),
         Zipf = words.GetValue(_zipf),
         Nodes = words.GetValue(_nodes),
+        ByPartition = words.GetValue(_byPartition),
         Events = words.GetValue(_events) is var events and > 0 ? events : null,
         Counts = words.GetRequiredValue(_counts),
         HeapLimit = words.GetValue(_heapLimit) is var limit and > 0 ? limit : null,

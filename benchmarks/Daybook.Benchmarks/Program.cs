@@ -44,6 +44,9 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["simulated-transfer"] = new SimulatedTransferScenario(),
     ["simulated-failover"] = new SimulatedFailoverScenario(),
     ["simulated-overload"] = new SimulatedOverloadScenario(),
+#if !WITHOUT_EDITION
+    ["simulated-application"] = new Daybook.Benchmarks.Simulation.Capacity.SimulatedApplicationScenario(),
+#endif
     ["zookeeper"] = new ZooKeeperScenario(),
     ["zookeeper-soak"] = new ZooKeeperSoakScenario(),
     ["ledger-append"] = new LedgerAppendScenario(),

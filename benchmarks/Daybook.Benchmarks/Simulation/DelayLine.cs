@@ -5,6 +5,7 @@ namespace Daybook.Benchmarks.Simulation;
 /// <param name="delay">The mean delay.</param>
 internal sealed class DelayLine(TimedProcess process, TimeSpan delay)
 {
+    private readonly Queue<Action> _actions = [];
     private DateTimeOffset _last;
 
     public void Add(Action action, TimeSpan extraDelay = default)
@@ -12,6 +13,7 @@ internal sealed class DelayLine(TimedProcess process, TimeSpan delay)
         var now = process.Time.GetUtcNow();
         var due = now + process.About(delay) + extraDelay;
         _last = due > _last ? due : _last.AddTicks(1); // the scheduler shuffles what is due at the same tick
-        process.After(_last - now, action);
+        _actions.Enqueue(action);
+        process.After(_last - now, () => _actions.Dequeue()()); // a process with several cores may start its timers in another order
     }
 }

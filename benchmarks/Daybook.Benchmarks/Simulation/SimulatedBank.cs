@@ -13,6 +13,15 @@ internal sealed class SimulatedBank(TimedCluster cluster, BenchmarkArguments arg
     private readonly Dictionary<string, long> _balances =
         BenchmarkBook.AccountNames(arguments.Accounts, arguments.Groups).ToDictionary(name => name, _ => BenchmarkBook.OpeningBalance);
 
+    /// <summary>A random id, as an idempotency key gives.</summary>
+    public static CommandId NewId(Random random)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        random.NextBytes(bytes);
+        bytes[6] = 0x40; // version 4
+        return new CommandId(new Guid(bytes, bigEndian: true));
+    }
+
     public Task OpenAccountsAsync() => ForEachAccountAsync(name => SendAsync(new OpenAccount(name, BenchmarkBook.OpeningBalance)));
 
     /// <summary>Makes the next transfer.</summary>
@@ -68,11 +77,5 @@ internal sealed class SimulatedBank(TimedCluster cluster, BenchmarkArguments arg
     private async Task SendAsync<TCommand>(TCommand command)
         where TCommand : notnull => BenchmarkBook.Accepted(await cluster.Client.SendAsync(command, NewId(), null, CancellationToken.None));
 
-    private CommandId NewId()
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        _random.NextBytes(bytes);
-        bytes[6] = 0x40; // version 4
-        return new CommandId(new Guid(bytes, bigEndian: true));
-    }
+    private CommandId NewId() => NewId(_random);
 }

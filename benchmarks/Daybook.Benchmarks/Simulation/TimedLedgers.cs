@@ -45,6 +45,7 @@ internal sealed class TimedLedgers(ILedgerStore store, TimedProcess process, Tra
     private Task RoundTripAsync()
     {
         traffic.MetadataRequests++;
+        process.NoteStoreCall();
         return process.DelayAsync(process.About(WriteTime), process.Time);
     }
 
@@ -60,6 +61,7 @@ internal sealed class TimedLedgers(ILedgerStore store, TimedProcess process, Tra
         {
             traffic.LedgerWrites++;
             process.Core?.Spend(TimedCore.LedgerByte * entry.Length);
+            process.NoteStoreCall();
             await InOrderAsync();
             return await ledger.AppendAsync(entry);
         }

@@ -8,7 +8,7 @@ namespace Daybook.Benchmarks.Simulation;
 /// <param name="traffic">Counts the packets; null for those of the client.</param>
 internal sealed class TimedNetwork(TimedProcess process, Func<PartitionId, TimedNode> nodeOf, Traffic? traffic) : IPartitionNetwork
 {
-    private static readonly TimeSpan s_hop = TimeSpan.FromMilliseconds(0.25);
+    public static readonly TimeSpan Hop = TimeSpan.FromMilliseconds(0.25);
 
     private readonly Dictionary<TimedNode, Connection> _connections = [];
 
@@ -63,7 +63,7 @@ internal sealed class TimedNetwork(TimedProcess process, Func<PartitionId, Timed
     /// <summary>One direction of a connection. As on silos, what is waiting when a thread gets to it leaves in one packet.</summary>
     private sealed class Link(TimedProcess from, TimedProcess to, Traffic? traffic) : IThreadPoolWorkItem
     {
-        private readonly DelayLine _line = new(to, s_hop);
+        private readonly DelayLine _line = new(to, Hop);
         private Action? _deliver;
 
         public void Send(Action deliver)

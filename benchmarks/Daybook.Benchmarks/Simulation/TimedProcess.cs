@@ -4,14 +4,14 @@ using Daybook.Testing.Simulation;
 namespace Daybook.Benchmarks.Simulation;
 
 /// <summary>The threads of one process of a <see cref="TimedCluster"/>. Once it is killed, nothing runs on them.</summary>
-internal sealed class TimedProcess(SimulatedScheduler cluster) : Scheduler
+internal class TimedProcess(SimulatedScheduler cluster) : Scheduler
 {
     /// <summary>Without it all events fall on multiples of the hop time, and batch better than in any real cluster.</summary>
     private const double Jitter = 0.1;
 
     private readonly Random _random = cluster.NewRandom();
 
-    public TimeProvider Time => cluster.Time;
+    public virtual TimeProvider Time => cluster.Time;
 
     public bool IsKilled { get; private set; }
 
@@ -33,13 +33,18 @@ internal sealed class TimedProcess(SimulatedScheduler cluster) : Scheduler
             cluster.Queue(work);
     }
 
+    /// <summary>Notes a request to the ledger store or the coordinator, for a process that pays for their clients.</summary>
+    public virtual void NoteStoreCall()
+    {
+    }
+
     public override Random NewRandom() => cluster.NewRandom();
 
     /// <summary>A random time within a tenth of the mean.</summary>
     public TimeSpan About(TimeSpan mean) => mean * (1 + (Jitter * ((2 * _random.NextDouble()) - 1)));
 
     /// <summary>Runs an action after a delay, unless the process is killed first.</summary>
-    public void After(TimeSpan delay, Action action) => Time.CreateTimer(_ =>
+    public virtual void After(TimeSpan delay, Action action) => Time.CreateTimer(_ =>
     {
         if (Core is not null)
             Queue(new Work(action));

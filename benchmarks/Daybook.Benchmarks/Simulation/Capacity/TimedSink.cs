@@ -1,0 +1,107 @@
+using Daybook.Projections;
+using Daybook.Projections.Memory;
+using Daybook.Reactions;
+
+#pragma warning disable DAYBOOK900 // writes are gathered as on PostgreSQL
+
+namespace Daybook.Benchmarks.Simulation.Capacity;
+
+/// <summary>The shared read models as one silo sees them. Each call takes as long as a ledger write, whatever its size and however many
+/// are in flight, so the database is never the limit.</summary>
+internal sealed class TimedSink(MemoryProjections documents, SiloProcess process, ReadModelLags lags)
+    : IProjectionSink, ICheckpointSink, IRollbackAwareSink
+{
+    /// <summary>What the driver costs for one transaction.</summary>
+    private static readonly TimeSpan s_transactionCpu = TimeSpan.FromMicroseconds(100);
+
+    /// <summary>The same for a batch that shares its transaction with those of other partitions.</summary>
+    private static readonly TimeSpan s_sharedCpu = TimeSpan.FromMicroseconds(10);
+
+    public bool CanRollBack => false;
+
+    public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
+        where TDocument : class => new TimedWriter(documents.Writer(projection), e => !projection.KeysOf(e).Any(), process, lags);
+
+    public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
+        where TDocument : class => documents.ReadModel(projection);
+
+    public ICheckpoints Checkpoints(string name) => documents.Checkpoints(name);
+
+    private sealed class TimedWriter(IProjectionWriter writer, Func<ProjectedEvent, bool> ignores, SiloProcess process, ReadModelLags lags)
+        : IAtomicWriter, IOrderedWriter, IGroupedWriter
+    {
+        public ProjectionId Projection => writer.Projection;
+
+        public bool IsAtomic => false;
+
+        public bool IsShared => true;
+
+        public bool Ignores(ProjectedEvent projected) => ignores(projected);
+
+        public async ValueTask<bool> ChooseOrderAsync(
+            PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken)
+        {
+            await RoundTripAsync(s_transactionCpu);
+            return await ((IOrderedWriter)writer).ChooseOrderAsync(partition, epoch, wantsOrder, cancellationToken);
+        }
+
+        public async ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken)
+        {
+            await RoundTripAsync(s_transactionCpu);
+            return await ((IOrderedWriter)writer).ReadCurrentPositionAsync(cancellationToken);
+        }
+
+        public async ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default)
+        {
+            await RoundTripAsync(s_transactionCpu);
+            return await ((IAtomicWriter)writer).ReadPositionAsync(cancellationToken);
+        }
+
+        public async ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default)
+        {
+            await RoundTripAsync(s_transactionCpu);
+            return await writer.StartAsync(partition, epoch, cancellationToken);
+        }
+
+        public async ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default)
+        {
+            await RoundTripAsync(s_transactionCpu);
+            await writer.CaughtUpAsync(partition, epoch, cancellationToken);
+        }
+
+        public async ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
+        {
+            await WriteAsync(batch.Whole, batch.Gathered, s_transactionCpu);
+            await ((IAtomicWriter)writer).ApplyAsync(batch, cancellationToken);
+        }
+
+        public async ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
+        {
+            await WriteAsync(batch, gathered: null, s_transactionCpu);
+            await writer.ApplyAsync(batch, cancellationToken);
+        }
+
+        public async ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)
+        {
+            await WriteAsync(batch, gathered, s_sharedCpu);
+            await writer.ApplyAsync(batch, cancellationToken);
+        }
+
+        public ValueTask FlushAsync(CancellationToken cancellationToken = default) => writer.FlushAsync(cancellationToken);
+
+        private async Task WriteAsync(ProjectionBatch batch, Task? gathered, TimeSpan cpu)
+        {
+            await (gathered ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await RoundTripAsync(cpu);
+            lags.NoteWritten(Projection.Name, batch.Events);
+        }
+
+        private Task RoundTripAsync(TimeSpan cpu)
+        {
+            var returned = new TaskCompletionSource();
+            process.Spend(cpu);
+            process.After(process.About(TimedLedgers.WriteTime), returned.SetResult);
+            return returned.Task;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using System.Globalization;
+using Daybook.Benchmarks.Simulation.Capacity;
+using Xunit.Abstractions;
+
+namespace Daybook.Benchmarks.Tests;
+
+/// <summary>Small runs of <c>simulated-application</c>. No result depends on measured CPU time, so only a change of the code can change
+/// one.</summary>
+public sealed class SimulatedApplicationTests(ITestOutputHelper output)
+{
+    private static readonly BenchmarkArguments s_small = new() { Scenario = "simulated-application", Nodes = 4, Accounts = 200 };
+
+    /// <summary>
+    /// The bounds are a little above the counts. The larger book has no room for one more letter or write for each partition, be it for
+    /// each command or every few seconds. Lower a bound when its count falls, and never raise one for a cost for each partition.
+    /// </summary>
+    [Theory]
+    // partitions; idle frames and letters a minute; letters and writes for a lone deposit; writes a second; slow creations; moves
+    [InlineData(16, 8_000, 8_000, 100, 20, 28, 1, 6)]
+    [InlineData(48, 21_500, 21_500, 285, 55, 68, 1, 15)]
+    public void Counts_stay_within_their_bounds(
+        int partitions, int idleFrames, int idleLetters, int loneLetters, int loneWrites, int writes, double slowCreations, int moves)
+    {
+        var counts = ApplicationCounts.Measure(s_small with { Partitions = partitions });
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{counts} {string.Join(' ', counts.CoordinatorWritesPerSecond)}"));
+
+        Assert.Multiple(
+            () => Assert.InRange(counts.IdleFramesPerMinute, 1, idleFrames),
+            () => Assert.InRange(counts.IdleLettersPerMinute, 1, idleLetters),
+            () => Assert.InRange(counts.LoneLetters, 1, loneLetters),
+            () => Assert.InRange(counts.LoneCoordinatorWrites, double.MinValue, loneWrites),
+            () => Assert.InRange(counts.CoordinatorWritesPerSecond.Values.Sum(), 1, writes),
+            () => Assert.InRange(counts.SlowCreations, 0.01, slowCreations),
+            () => Assert.InRange(counts.MovedAtJoin, 1, moves));
+    }
+
+    /// <summary>Every work item costs the same here, instead of what it takes on this machine.</summary>
+    [Fact]
+    public void Rate_follows_the_cost_of_work()
+    {
+        static ApplicationRate With(int microseconds) => ApplicationRate.Measure(
+            s_small with { Nodes = 1, Partitions = 4, InFlight = 48 }, () => TimeSpan.FromMicroseconds(microseconds));
+
+        var cheap = With(10);
+        var costly = With(1000);
+
+        Assert.Equal(0, cheap.Failed + costly.Failed);
+        Assert.InRange(cheap.PerSecond / costly.PerSecond, 3, 100);
+        Assert.InRange(costly.BusyCores.Single(), cheap.BusyCores.Single(), SiloProcess.Cores + 0.1);
+        Assert.InRange(costly.LateLag, cheap.LateLag, TimeSpan.MaxValue);
+    }
+}
