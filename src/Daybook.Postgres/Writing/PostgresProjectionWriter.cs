@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;
 
