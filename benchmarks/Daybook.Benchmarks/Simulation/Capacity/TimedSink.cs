@@ -28,7 +28,7 @@ internal sealed class TimedSink(MemoryProjections documents, SiloProcess process
     public ICheckpoints Checkpoints(string name) => documents.Checkpoints(name);
 
     private sealed class TimedWriter(IProjectionWriter writer, Func<ProjectedEvent, bool> ignores, SiloProcess process, ReadModelLags lags)
-        : IAtomicWriter, IOrderedWriter, IGroupedWriter
+        : IAtomicWriter, IOrderedWriter, IGroupedWriter, IBulkClaims
     {
         public ProjectionId Projection => writer.Projection;
 
@@ -67,6 +67,23 @@ internal sealed class TimedSink(MemoryProjections documents, SiloProcess process
         {
             await RoundTripAsync(s_transactionCpu);
             await writer.CaughtUpAsync(partition, epoch, cancellationToken);
+        }
+
+        public async ValueTask<(JournalOffset[] Offsets, int[] Skipped)> StartAllAsync(
+            int partitions, Epoch epoch, CancellationToken cancellationToken)
+        {
+            await RoundTripAsync(s_transactionCpu);
+            var offsets = new JournalOffset[partitions];
+            for (var number = 0; number < partitions; number++)
+                offsets[number] = await writer.StartAsync(new PartitionId(number), epoch, cancellationToken);
+            return (offsets, new int[partitions]); // the application skips no event
+        }
+
+        public async ValueTask CaughtUpAsync(PartitionId[] partitions, Epoch epoch, CancellationToken cancellationToken)
+        {
+            await RoundTripAsync(s_transactionCpu);
+            foreach (var partition in partitions)
+                await writer.CaughtUpAsync(partition, epoch, cancellationToken);
         }
 
         public async ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
