@@ -1,4 +1,3 @@
-using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Routing;
@@ -27,7 +26,7 @@ internal sealed class ClientProxies(IGrainFactory grains, TimeProvider time)
     }
 
     /// <summary>Removes the proxies that the other silos have forgotten. A client that needs its proxy uses it for probes.</summary>
-    public Task RemoveIdleAsync() => RemoveAsync(proxy => time.GetElapsedTime(proxy.UsedAt) > RouteTimes.Forget);
+    public Task RemoveIdleAsync() => RemoveAsync(proxy => time.GetElapsedTime(proxy.UsedAt) > ClusterNetwork.ForgetsAfter);
 
     public Task RemoveAllAsync() => RemoveAsync(static _ => true);
 

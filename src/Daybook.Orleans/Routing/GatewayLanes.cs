@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Routing;
@@ -88,7 +87,7 @@ internal sealed class GatewayLanes(Func<int, ILaneGrain> laneWith, Action<SiloAd
         return lane;
     }
 
-    private bool IsSilent(Detour detour) => time.GetElapsedTime(detour.WorkedAt) >= RouteTimes.Silence;
+    private bool IsSilent(Detour detour) => time.GetElapsedTime(detour.WorkedAt) >= ClusterNetwork.SilenceLimit;
 
     private bool HasLeft(SiloAddress silo, Detour detour) => IsSilent(detour) && !Silos.Contains(silo);
 

@@ -75,5 +75,5 @@ public sealed class AssignmentRecordTests
             Assert.Equal(2, Balancer.Adapt(read, s_sample.Silos, new Dictionary<int, string>(), [0]).Places.Distinct().Count());
         });
 
-    private AssignmentRecord NewRecord() => new(() => _coordinator, partitions: 3);
+    private AssignmentRecord NewRecord() => new(() => new StoredBook(new MemoryLedgerStore(), _coordinator), partitions: 3);
 }

@@ -32,6 +32,12 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
         _timer.Change(RouteTimes.Tick, Timeout.InfiniteTimeSpan);
     }
 
+    /// <inheritdoc cref="RouteTimes.Silence"/>
+    public static TimeSpan SilenceLimit => RouteTimes.Silence;
+
+    /// <inheritdoc cref="RouteTimes.Forget"/>
+    public static TimeSpan ForgetsAfter => RouteTimes.Forget;
+
     public virtual bool HasOneOwner => false;
 
     public virtual string? ListensAt => null;

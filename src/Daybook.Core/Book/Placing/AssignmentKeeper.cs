@@ -17,7 +17,7 @@ internal sealed class AssignmentKeeper<TNode>(BookNode book, BoundedCall calls, 
     /// <summary>Two groups of silos that do not know of each other replace each other's assignment no more often than this.</summary>
     private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
 
-    private readonly AssignmentRecord _record = new(() => book.Stores!.Coordinator, book.Partitions);
+    private readonly AssignmentRecord _record = new(() => book.Stores!, book.Partitions);
     private Task _call = Task.CompletedTask;
     private KnownNode<TNode>[] _readFor = [];
     private long _readAt;

@@ -6,9 +6,9 @@ namespace Daybook;
 /// <summary>One silo's copy of the stored <see cref="Assignment"/>. The record only saves moves: leases and fences decide who owns a
 /// partition, whatever it says.</summary>
 /// <remarks>One read or write at a time, and any number of readers of the properties.</remarks>
-/// <param name="coordinator">Has the record.</param>
+/// <param name="book">Has the record.</param>
 /// <param name="partitions">The number of partitions.</param>
-internal sealed class AssignmentRecord(Func<ICoordinator> coordinator, int partitions)
+internal sealed class AssignmentRecord(Func<StoredBook> book, int partitions)
 {
     private volatile Copy _copy = new(null, null, IsLost: false);
 
@@ -23,7 +23,7 @@ internal sealed class AssignmentRecord(Func<ICoordinator> coordinator, int parti
 
     public async Task ReadAsync(CancellationToken abandoned)
     {
-        var record = await coordinator().ReadAsync(BookKeys.Assignment, abandoned).ConfigureAwait(false);
+        var record = await book().ReadAssignmentAsync(abandoned).ConfigureAwait(false);
         abandoned.ThrowIfCancellationRequested(); // it may have been overtaken
         var stored = record is null ? null : Assignment.TryRead(record.Value.Span, partitions);
         _copy = new Copy(stored ?? Last, record?.Version, IsLost: stored is null);
@@ -34,7 +34,7 @@ internal sealed class AssignmentRecord(Func<ICoordinator> coordinator, int parti
     {
         try
         {
-            var record = await coordinator().PutAsync(BookKeys.Assignment, next.ToBytes(), _copy.Version, abandoned).ConfigureAwait(false);
+            var record = await book().PutAssignmentAsync(next.ToBytes(), _copy.Version, abandoned).ConfigureAwait(false);
             abandoned.ThrowIfCancellationRequested();
             _copy = new Copy(next, record.Version, IsLost: false);
         }

@@ -5,28 +5,18 @@ using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>Keeps the clock of a process above what earlier owners have written or promised, and chooses its ceilings.</summary>
+/// <summary>Keeps the clock of a process above what earlier owners have written or promised.</summary>
 internal sealed class BookSequencer(SequenceClock clock, PartitionMap map, Scheduler scheduler)
 {
-    /// <summary>With several owners, a ceiling is written this rarely, and a successor starts at most this far ahead.</summary>
-    private static readonly TimeSpan s_reserved = TimeSpan.FromSeconds(1);
-
     private readonly AsyncLock _beginning = new(scheduler);
     private volatile ILease? _book;
 
-    /// <summary>The record that this process's owners share; -1 until the first needs one.</summary>
-    private int _shared = -1;
-
     public SequenceClock Clock => clock;
 
-    public CeilingRecords Ceilings { get; } = new(scheduler);
+    public ProcessCeilings Ceilings => field ?? Interlocked.CompareExchange(ref field, NewCeilings(), null) ?? field;
 
     /// <summary>Held from numbering an entry until the store has accepted it, where both must have the same order.</summary>
     public Lock Appending { get; } = new();
-
-    /// <summary>The ceiling that an owner stores now; null while entries get no numbers.</summary>
-    public SequenceCeiling? NextCeiling => clock.Now is not { IsStored: true } now ? null
-        : clock.IsSole ? new(now.Era, long.MaxValue, _book?.Epoch.Value ?? 0) : new(now.Era, now.Ticks + s_reserved.Ticks);
 
     /// <summary>Gives a sole owner an era above those of all journals, once for each lease of the book .</summary>
     public async ValueTask BeginAsync(OwnedBook book, CancellationToken cancellationToken)
@@ -58,36 +48,12 @@ internal sealed class BookSequencer(SequenceClock clock, PartitionMap map, Sched
         }
     }
 
-    /// <inheritdoc cref="JournalTakeover.Reserve"/>
-    public JournalManifest Reserve(PartitionId partition, JournalManifest manifest)
-    {
-        var found = manifest.Ceiling;
-        if (found is not null && !(clock.IsSole && found == NextCeiling))
-            clock.MovePast(found.Number);
-        return manifest with
-        {
-            Ceiling = clock.IsSole ? NextCeiling : SequenceCeiling.Covering(found, clock.Now),
-            SharedCeiling = SharedCeilingFor(partition, manifest),
-        };
-    }
-
-    /// <summary>
-    /// The <see cref="JournalManifest.SharedCeiling"/> of a journal that is owned here. It is the number of the process's first partition,
-    /// so a book never has more records than partitions. Two processes may get the same one, which is safe.
-    /// </summary>
-    /// <returns>Null for a sole owner, and while an older release could take the journal over.</returns>
-    public int? SharedCeilingFor(PartitionId partition, JournalManifest manifest)
-    {
-        if (clock.IsSole || manifest.WritesAt < BookLevels.V06)
-            return null;
-        Interlocked.CompareExchange(ref _shared, partition.Value, -1);
-        return _shared;
-    }
-
     /// <summary>Stores a sole owner's era if it began after the takeover. Readers of the ledgers cannot ask for that.</summary>
     public void RenewIfOutdated(PartitionOwner owner, JobSupervisor jobs)
     {
         if (clock.IsSole && !owner.Sequencer.IsReserved(clock.Now))
             jobs.StartOnce(new("sequence-era") { Partition = owner.Id }, (_, _) => owner.Sequencer.ReserveAsync(clock.Now), owner.Ended);
     }
+
+    private ProcessCeilings NewCeilings() => new(clock, scheduler) { Holder = () => _book?.Epoch.Value ?? 0 };
 }

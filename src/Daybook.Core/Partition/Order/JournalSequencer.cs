@@ -7,7 +7,7 @@ namespace Daybook.Core.Partition;
 internal sealed class JournalSequencer(BookSequencer book, Journal journal, PartitionFeed feed, Scheduler scheduler)
 {
     private readonly Lock _lock = new();
-    private readonly JournalCeiling _ceiling = new(book, journal, feed.Partition, scheduler);
+    private readonly JournalCeiling _ceiling = new(book.Ceilings, journal, feed.Partition, scheduler);
     private readonly Queue<(JournalOffset First, SequenceNumber Number)> _inFlight = [];
 
     /// <summary>Numbers a sealed entry, and hands it to the ledger.</summary>

@@ -324,8 +324,8 @@ internal sealed partial class PartitionHost(
             stored.Ledgers, stored.Coordinator, IdentityIn(stored), services.Scheduler, follower.Reader, follower.Manifest)
         {
             Swept = stored.Ledgers.ListsLocally ? null : services.Time.GetUtcNow().ToUnixTimeSeconds(),
-            Ceilings = services.Sequencer.Ceilings,
-            Reserve = manifest => services.Sequencer.Reserve(id, manifest),
+            Ceilings = services.Sequencer.Ceilings.Records,
+            Reserve = manifest => services.Sequencer.Ceilings.Reserve(id, manifest),
         }.RunAsync(lease, stopping).ConfigureAwait(false);
     }
 

@@ -1,6 +1,5 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Partition;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 using Daybook.Testing.Time;
@@ -14,18 +13,19 @@ internal sealed class CeilingProcess
 
     private readonly ILedgerStore _ledgers;
     private readonly ICoordinator _coordinator;
-    private readonly BookSequencer _sequencer;
+    private readonly ProcessCeilings _ceilings;
 
     public CeilingProcess(ILedgerStore ledgers, ICoordinator coordinator)
     {
         _ledgers = ledgers;
         _coordinator = coordinator;
-        _sequencer = new(new SequenceClock(Time, isSole: false) { HasLevel = () => true }, new(Partitions), Scheduler.ThreadPool);
+        Clock = new SequenceClock(Time, isSole: false) { HasLevel = () => true };
+        _ceilings = new ProcessCeilings(Clock, Scheduler.ThreadPool);
     }
 
     public ManualTime Time { get; } = new();
 
-    public SequenceClock Clock => _sequencer.Clock;
+    public SequenceClock Clock { get; }
 
     public async Task<Ownership> TakeOverAsync(int number, Version? level = null)
     {
@@ -33,11 +33,11 @@ internal sealed class CeilingProcess
         var identity = new JournalIdentity(Guid.Empty, Partitions, partition) { Level = level ?? BookLevels.V06 };
         var takeover = new JournalTakeover(_ledgers, _coordinator, identity, Scheduler.ThreadPool)
         {
-            Ceilings = _sequencer.Ceilings,
-            Reserve = manifest => _sequencer.Reserve(partition, manifest),
+            Ceilings = _ceilings.Records,
+            Reserve = manifest => _ceilings.Reserve(partition, manifest),
         };
         var journal = await takeover.RunAsync(new Epoch(1), default);
-        return new Ownership(this, partition, journal, new JournalCeiling(_sequencer, journal, partition, Scheduler.ThreadPool));
+        return new Ownership(this, partition, journal, new JournalCeiling(_ceilings, journal, partition, Scheduler.ThreadPool));
     }
 }
 

@@ -1,10 +1,9 @@
-using Daybook.Core.Log;
 using Daybook.Scheduling;
 
-namespace Daybook.Core.Partition;
+namespace Daybook.Core.Log;
 
 /// <summary>How far one ownership may promise that its journal gets no more numbers. Safe for many threads.</summary>
-internal sealed class JournalCeiling(BookSequencer book, Journal journal, PartitionId partition, Scheduler scheduler)
+internal sealed class JournalCeiling(ProcessCeilings process, Journal journal, PartitionId partition, Scheduler scheduler)
 {
     private readonly Lock _lock = new();
     private readonly AsyncLock _raising = new(scheduler);
@@ -34,16 +33,13 @@ internal sealed class JournalCeiling(BookSequencer book, Journal journal, Partit
     {
         using var turn = await _raising.EnterAsync().ConfigureAwait(false);
         if (IsNeeded() && SharedOf(journal.Manifest) is { } shared)
-            await shared.RaiseAsync(journal.Coordinator, wanted, () => book.NextCeiling!.Number).ConfigureAwait(false);
+            await shared.RaiseAsync(journal.Coordinator, wanted, () => process.Next!.Number).ConfigureAwait(false);
         if (IsNeeded()) // if the shared record has shown a successor, this write fails and ends the ownership
-            await journal.ChangeAsync((now, _) => new(Raised(now)), default).ConfigureAwait(false);
+            await journal.ChangeAsync((now, _) => new(process.Raise(partition, now)), default).ConfigureAwait(false);
 
         bool IsNeeded() => Number < wanted && isOwned();
     }
 
-    private JournalManifest Raised(JournalManifest manifest) =>
-        manifest with { Ceiling = book.NextCeiling, SharedCeiling = book.SharedCeilingFor(partition, manifest) };
-
     private CeilingRecord? SharedOf(JournalManifest manifest) =>
-        manifest is { Ceiling: not null, SharedCeiling: { } number } ? book.Ceilings[number] : null;
+        manifest is { Ceiling: not null, SharedCeiling: { } number } ? process.Records[number] : null;
 }
