@@ -69,6 +69,8 @@ internal static class DaybookTool
         try
         {
             var writers = new InvocationConfiguration { Output = output, Error = error, EnableDefaultExceptionHandler = false };
+            if (words.CommandResult.Command.Name == ServersCommand.Name)
+                writers.ProcessTerminationTimeout = ServersCommand.StopTimeout;
             return await words.InvokeAsync(writers, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)

@@ -6,11 +6,17 @@ namespace Daybook.Cli.Servers;
 /// <summary><c>daybook servers</c>: runs the servers that silos need, for development.</summary>
 internal static class ServersCommand
 {
+    public const string Name = "servers";
+
+    /// <summary>How long it may take to stop the servers and delete their data. The parser's default would end the tool after 2 s.
+    /// </summary>
+    public static TimeSpan StopTimeout => TimeSpan.FromMinutes(1);
+
     public static Command Create()
     {
         // Not the usual ports: Debian's packages start their own servers there.
         var (zooKeeper, postgres) = (Port("--zookeeper-port", "ZooKeeper", 12181), Port("--postgres-port", "PostgreSQL", 15432));
-        var command = new Command("servers",
+        var command = new Command(Name,
             "Run ZooKeeper, three bookies and PostgreSQL on this machine, for development. Ctrl+C stops them and deletes their data.")
         {
             zooKeeper, postgres,
