@@ -100,6 +100,22 @@ public sealed class AmbiguousKeyTests
         Assert.Equal(0, book.Logged("Warning", "under one key"));
     });
 
+    [Theory, InlineData(false, ""), InlineData(true, "a")]
+    public void Timer_from_before_the_edition_is_reached_until_its_end_is_accepted(bool accepts, string rings) =>
+        SimulatedBook.Run(async book =>
+        {
+            const string Id = "315e3fb58de5";
+            await OpenAsync(book, 4);
+            await book.SendAsync(new Rentals.Both("k", Way.AfterDeposit, "a"));
+            await book.OpenAsync(builder => builder.AddHandlers(typeof(Rentals.Singles)).AddHandlers(typeof(Rentals.Declared)).AddTimers()
+                .AcceptShape(accepts ? "deposit+rental" : "other", Id), 4);
+            await book.SendAsync(new Rentals.Both("k", Way.OnRental, null));
+
+            await book.WaitAsync(70);
+            Assert.Equal(rings, (await book.Book.ReadAsync<Rentals.Rental>("k")).State!.Rings);
+            Assert.Equal(accepts ? 0 : 1, book.Logged("Information", $"AcceptShape(\"deposit+rental\", \"{Id}\")"));
+        });
+
     [Fact]
     public async Task Process_scenario_replaces_through_another_candidate() =>
         await ProcessScenario.For(builder => builder.AddHandlers(typeof(Rentals.Singles)).AddHandlers(typeof(Rentals.Guessed)))

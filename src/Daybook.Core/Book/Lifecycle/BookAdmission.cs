@@ -57,8 +57,10 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
             Renames = new(model, _streams, category => IsGivenUp(category, replaced)),
         };
         await check.AdmitAsync(plan.Logger, records, cancellationToken).ConfigureAwait(false);
-        if (records)
-            await FoldChanges.AdmitAsync(storage, model, check.Earlier, plan.Logger, cancellationToken).ConfigureAwait(false);
+        if (!records)
+            return;
+        TimerTwins.LinkRecorded(model, check.EarlierKeys, plan.Logger);
+        await FoldChanges.AdmitAsync(storage, model, check.Earlier, plan.Logger, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>A category that a model lacks may belong to a plugin that is not loaded yet.</summary>

@@ -69,7 +69,8 @@ internal sealed class AggregateModel
     /// <summary>The stored names of events that a feature adds to its streams and readers do not see; null for none.</summary>
     public IReadOnlySet<string>? TrailingEvents { get; set; }
 
-    /// <summary>The aggregates that can hold its timers, because a handler without the edition takes both under one key.</summary>
+    /// <summary>The aggregates that can hold its timers, because a handler without the edition takes or took both under one key.
+    /// </summary>
     public List<AggregateModel> Twins { get; } = [];
 
     /// <summary>The default naming of the book that uses it; exact until that book is open.</summary>

@@ -27,6 +27,9 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <summary>What the book had recorded at the last comparison, oldest first.</summary>
     public IReadOnlyList<RecordedShape> Earlier { get; private set; } = [];
 
+    /// <summary>The same for keys.</summary>
+    public IReadOnlyList<RecordedShape> EarlierKeys { get; private set; } = [];
+
     /// <summary>Compares, and writes nothing.</summary>
     /// <exception cref="DaybookException">The records cannot be read.</exception>
     public async ValueTask<(ShapePlan Plan, ShapeRecords Records)> CompareAsync(CancellationToken cancellationToken)
@@ -34,6 +37,7 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         var records = model.Types.Count == 0 && model.Keys.Count == 0 ? new([], 0)
             : await ShapeRecords.ReadAsync(storage.Coordinator, cancellationToken).ConfigureAwait(false);
         model.Known.Learn(Earlier = records.Shapes);
+        EarlierKeys = records.Keys;
         model.Known.Categories = records.Categories;
         var plan = new ShapePlan(model, records.Shapes, SendsCommands);
         if (plan.Mismatches.Count > 0 && !IsWriting)

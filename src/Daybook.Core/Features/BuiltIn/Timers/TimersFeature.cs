@@ -38,24 +38,10 @@ internal sealed class TimersFeature : IModelFeature
         foreach (var aggregate in model.Aggregates)
             aggregate.TrailingEvents = model.HasTimers ? EngineEvents.OfTimers : null;
         if (model.HasTimers)
-            LinkTwins(model);
+            TimerTwins.LinkGuessed(model);
     }
 
-    private static void LinkTwins(BookModelBuilder model)
-    {
-        foreach (var binding in model.Bindings.Where(binding => !binding.Edition.RefusesAmbiguousTimers && binding.Twins.Count > 0))
-        {
-            foreach (var (one, other) in binding.Twins.Where(pair => !pair.One.Twins.Contains(pair.Other)))
-                one.Twins.Add(other);
-            var states = string.Join(" and ", binding.Twins.Select(pair => pair.One.StateType.Name).Distinct());
-            model.Warnings.AddGuess(new($"{binding.CommandType}",
-                $"its handler takes {states} under one key, so a timer that it sets or cancels by that key can belong to any of them",
-                "If it has timers, name their aggregate with On<TState>(key), deploy, and wait until the earlier timers have ended. " +
-                $"Then set {Edition.Setting}, which ends this warning"));
-        }
-        foreach (var binding in model.Bindings)
-            binding.TakesTwin = binding.Aggregates.Any(aggregate => aggregate.Twins.Count > 0);
-    }
+    public IEnumerable<KeyShape> KeysOf(BookModelBuilder model, EventCodec codec) => TimerTwins.ShapesOf(model.Aggregates);
 
     /// <exception cref="DaybookException">No handler takes the command (<see cref="ErrorCode.UnknownType"/>), or it cannot be stored
     /// (<see cref="ErrorCode.HandlerFailed"/>).</exception>

@@ -26,6 +26,10 @@ internal enum StoredKind
 
     /// <summary>The types and state names of Orleans grains.</summary>
     Grains,
+
+    /// <summary>Two categories that a handler without the edition takes under one key, so that either may hold the other's timers.
+    /// </summary>
+    Twins,
 }
 
 /// <summary>The shape of one of the application's types, derived on first use.</summary>
