@@ -154,6 +154,15 @@ public sealed partial class NewerMemberTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task False_is_not_dropped_if_a_structs_constructor_declares_true()
+    {
+        await _rollout.StartAsync(typeof(OldTerms));
+        var next = await _rollout.StartAsync(typeof(NewTerms));
+
+        await AssertRefusedAsync("terms.pays", next.SendAsync(new NewTerms.Charge("o", new(1, Pays: false)), Books.NewId()));
+    }
+
+    [Fact]
     public async Task Prepared_value_is_guarded_too()
     {
         await _rollout.StartAsync(book => book.AddHandlers(typeof(Net)).AddPreparation<Net.Prices>());
@@ -299,6 +308,24 @@ public sealed partial class NewerMemberTests : IAsyncLifetime
         {
             public DateTimeOffset? Until { get; init; } = TimeProvider.System.GetUtcNow().AddDays(30);
         }
+    }
+
+    private static class OldTerms
+    {
+        public static Decision Handle(Charge c, Order? order) => Decision.Emit(new Placed(1));
+
+        public sealed record Charge(string Order, Terms Terms);
+
+        public readonly record struct Terms(int Days);
+    }
+
+    private static class NewTerms
+    {
+        public static Decision Handle(Charge c, Order? order) => Decision.Emit(new Placed(1));
+
+        public sealed record Charge(string Order, Terms Terms);
+
+        public readonly record struct Terms(int Days, bool Pays = true);
     }
 
     private static class Renamed

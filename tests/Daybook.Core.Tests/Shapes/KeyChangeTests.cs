@@ -41,6 +41,7 @@ public sealed partial class KeyChangeTests
     [InlineData(typeof(Seats.Wrapped), typeof(Seats.Swapped), "has become (integer Number, integer Row)")]
     [InlineData(typeof(string), typeof(Seats.Code), "has become \"ABCDEFAB\"")]
     [InlineData(typeof(Seats.Night), typeof(Seats.ShortNight), "has become \"8-010203\"")]
+    [InlineData(typeof(Seats.ZoneFirst<Seats.Zone>), typeof(Seats.ZoneLast), "-Circle\"")]
     public async Task Key_that_can_get_another_text_is_refused_until_it_is_accepted(Type before, Type after, string cause)
     {
         await OpenAsync(Selling(before));
@@ -60,6 +61,7 @@ public sealed partial class KeyChangeTests
     [InlineData(typeof(Seats.Zone), typeof(Seats.FewerZones))]
     [InlineData(typeof(Seats.Extras), typeof(Seats.MoreExtras))]
     [InlineData(typeof(Seats.Zone), typeof(Seats.OtherZones))]
+    [InlineData(typeof(Seats.ZoneFirst<Seats.Zone>), typeof(Seats.ZoneFirst<Seats.MoreZones>))]
     public async Task Key_that_keeps_its_text_is_deployed_and_rolled_back_without_a_warning(Type before, Type after)
     {
         foreach (var key in new[] { before, after, before, after })

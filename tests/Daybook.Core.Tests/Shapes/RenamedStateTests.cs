@@ -51,6 +51,28 @@ public sealed partial class RenamedStateTests
         Assert.Null((await book.ReadAsync<Anything>("d")).State);
     }
 
+    [Fact]
+    public async Task Renamed_state_is_refused_although_another_has_taken_its_category()
+    {
+        await WriteAsync(Place(new()));
+
+        var refusal = await Assert.ThrowsAsync<DaybookException>(
+            async () => await Place(new()).AddAggregate<Logbook>().AddAggregate<OtherDiary>().OpenAsync());
+
+        Assert.Contains($"[Aggregate(\"diary\")], and give '{typeof(OtherDiary)}' another", refusal.Message, StringComparison.Ordinal);
+        await using var book = await Place(new()).AddAggregate<Logbook>().AddAggregate<Diary>().OpenAsync();
+        Assert.Null((await book.ReadAsync<Logbook>("d")).State);
+    }
+
+    [Fact]
+    public async Task Category_that_loses_its_last_segment_is_refused()
+    {
+        await using (var book = await Place(new()).AddHandlers(typeof(NestedWriter)).OpenAsync())
+            await book.Send(new Note("d"));
+
+        Assert.Contains("[Aggregate(\"logbook/diary\")]", await RefusalAsync(), StringComparison.Ordinal);
+    }
+
     private static async Task WriteAsync(DaybookBuilder builder)
     {
         await using var book = await builder.AddHandlers(typeof(Writer)).OpenAsync();
@@ -87,6 +109,26 @@ public sealed partial class RenamedStateTests
     internal sealed record KeptLogbook(string Text)
     {
         public static KeptLogbook Create(Noted e) => new(e.Text);
+    }
+
+    [Aggregate("diary")]
+    internal sealed record OtherDiary
+    {
+        public static OtherDiary Create(Bought _) => new();
+    }
+
+    [EventType("diary.bought")]
+    internal sealed record Bought;
+
+    [Aggregate("logbook/diary")]
+    internal sealed record NestedDiary(string Text)
+    {
+        public static NestedDiary Create(Noted e) => new(e.Text);
+    }
+
+    private static class NestedWriter
+    {
+        public static Decision Handle(Note c, NestedDiary? diary) => Decision.Emit(new Noted("a"));
     }
 
     private static class Writer

@@ -57,6 +57,16 @@ internal static class Seats
         public string ToString(string? format, IFormatProvider? formatProvider) => string.Create(formatProvider, $"{Seat}-{Day:yyMMdd}");
     }
 
+    public sealed record ZoneFirst<TZone>(TZone Zone, int Seat) : IFormattable
+    {
+        public string ToString(string? format, IFormatProvider? formatProvider) => string.Create(formatProvider, $"{Zone}-{Seat}");
+    }
+
+    public sealed record ZoneLast(Zone Zone, int Seat) : IFormattable
+    {
+        public string ToString(string? format, IFormatProvider? formatProvider) => string.Create(formatProvider, $"{Seat}-{Zone}");
+    }
+
     public sealed record Upper(string Value)
     {
         public string Value { get; } = Value.ToUpperInvariant();

@@ -13,6 +13,8 @@ internal static class KeySamples
     /// <summary>A type that rejects all the usual texts is tried with each length of this one.</summary>
     private const string Letters = "aBcDeFaBcDeFaBcDeFaBcDeFaBcDeFaBcDeF";
 
+    private const int MostEnumMembers = 8;
+
     /// <summary>They have no letter i, whose case depends on the culture.</summary>
     private static readonly string[] s_texts = ["Ab-12", " Ab ", "Ab@example.org", "EUR", "12"];
 
@@ -23,11 +25,15 @@ internal static class KeySamples
             return null;
         var byName = parameters.OrderBy(each => each.Name, StringComparer.OrdinalIgnoreCase).ToList();
         var samples = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var members = parameters.Max(each => each.Type.IsEnum ? MembersOf(each.Type).Length : 1);
         for (var number = 0; number < s_texts.Length + (samples.Count == 0 ? Letters.Length : 0); number++)
         {
-            var values = Array.ConvertAll(parameters, each => ValueOf(each.Type, number + byName.IndexOf(each)));
-            if (TextOf(make, values) is { } text && text == TextOf(make, values))
-                samples[string.Join(',', byName.Select(each => KeyText.Of(values[each.Position])))] = text;
+            for (var member = 0; member < members; member++)
+            {
+                var values = Array.ConvertAll(parameters, each => ValueOf(each.Type, number + byName.IndexOf(each), member));
+                if (TextOf(make, values) is { } text && text == TextOf(make, values))
+                    samples[string.Join(',', byName.Select(each => KeyText.Of(values[each.Position])))] = text;
+            }
         }
         if (samples.Count == 0)
             return null;
@@ -72,17 +78,27 @@ internal static class KeySamples
             .FirstOrDefault();
     }
 
-    private static object? ValueOf(Type type, int number)
+    /// <summary>Several members are tried, so that two releases still share samples when members are added, removed or renumbered.
+    /// </summary>
+    private static string[] MembersOf(Type type) => [.. Enum.GetNames(type).Order(StringComparer.Ordinal).Take(MostEnumMembers)];
+
+    private static object? ValueOf(Type type, int number, int member = 0)
     {
+        if (type.IsEnum)
+            return MembersOf(type) is [_, ..] names ? Enum.Parse(type, names[member % names.Length]) : null;
         if (type == typeof(string))
             return number < s_texts.Length ? s_texts[number] : Letters[..Math.Min(number - s_texts.Length + 1, Letters.Length)];
         var time = new DateTime(2001, 2, 3, 16, 5, 6, DateTimeKind.Utc).AddDays(number);
-        object[] times = [time, new DateTimeOffset(time), DateOnly.FromDateTime(time), TimeOnly.FromDateTime(time)];
-        if (Array.Find(times, each => each.GetType() == type) is { } found)
+        object[] others =
+        [
+            time, new DateTimeOffset(time), DateOnly.FromDateTime(time), TimeOnly.FromDateTime(time),
+            7.5m + number, Letters[number % Letters.Length], number % 2 == 0,
+        ];
+        if (Array.Find(others, each => each.GetType() == type) is { } found)
             return found;
         if (type == typeof(Guid))
             return new Guid(0x0a1b2c3d + number, 0x4e5f, 0x4a6b, 0x8c, 0x7d, 0x9e, 0x0f, 0x1a, 0x2b, 0x3c, 0x4d);
-        var isInteger = !type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64;
+        var isInteger = Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64;
         return isInteger ? Convert.ChangeType(7 + number, type, CultureInfo.InvariantCulture) : null;
     }
 

@@ -50,6 +50,9 @@ internal sealed class KnownShapes
         }
     }
 
+    /// <summary>Whether some release had an event with this stored name.</summary>
+    public bool HasEvent(string name) => _recorded.Any(shape => shape.Kind == StoredKind.Event && shape.Name == name);
+
     /// <summary>Whether a release had another command with the same name in another namespace.</summary>
     public bool HadNamesake(string command) => _withNamesake.ContainsKey(command);
 

@@ -65,11 +65,26 @@ internal static class Defaults
     {
         if (owner.OnDeserializing is not null || owner.OnDeserialized is not null)
             return false;
+        if (TypeReflection.IsSupported && DeclaresAnother(owner, property, json))
+            return false;
         if (TypeReflection.IsSupported && IsProved(owner, property))
             return true;
         // Without a proof, only a value that the declaration states is trusted.
         return property.AssociatedParameter is { HasDefaultValue: true } parameter && json == ShapeSource.Try(
             () => JsonSerializer.Serialize(parameter.DefaultValue, property.Options.GetTypeInfo(property.PropertyType)));
+    }
+
+    /// <summary>The serializer skips a struct's constructor, so code and JSON can disagree about a member that is left out.</summary>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    private static bool DeclaresAnother(JsonTypeInfo owner, JsonPropertyInfo property, string json)
+    {
+        if (!owner.Type.IsValueType || property.AttributeProvider is not MemberInfo member)
+            return false;
+        var type = property.Options.GetTypeInfo(property.PropertyType);
+        return owner.Type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
+            .Where(each => each.HasDefaultValue && member.Name.Equals(each.Name, StringComparison.OrdinalIgnoreCase))
+            .Select(each => ShapeSource.Try(() => JsonSerializer.Serialize(each.DefaultValue, type)))
+            .Any(declared => declared is not null && declared != json);
     }
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
