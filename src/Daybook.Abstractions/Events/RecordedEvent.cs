@@ -38,6 +38,9 @@ public sealed record RecordedEvent(
 
     internal EventRank Rank { get; init; }
 
+    /// <summary>Lets the builds that share this instance also share its decoded body.</summary>
+    internal EventAttachment Attachment { get; set; }
+
     /// <summary>The place of its record in the book's order.</summary>
     internal SequenceNumber Sequence =>
         Metadata.Origin.Sequence == default ? SequenceNumber.OfTime(Metadata.Time) : Metadata.Origin.Sequence;

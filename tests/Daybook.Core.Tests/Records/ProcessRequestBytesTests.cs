@@ -4,7 +4,7 @@ using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Tests.Records;
 
-/// <summary>Pins the requests for all bounds and all heads of a process, which level 0.6.0 adds.</summary>
+/// <summary>Pins the requests for all bounds and all new records of a process, which level 0.6.0 adds.</summary>
 public sealed class ProcessRequestBytesTests
 {
     private readonly OwnerBoundsRpc _request = new(new(3), new(2, 9));
@@ -20,16 +20,26 @@ public sealed class ProcessRequestBytesTests
     }
 
     [Fact]
-    public void Request_for_heads_keeps_its_kind_and_arguments()
+    public void Request_for_records_keeps_its_kind_and_arguments()
     {
-        var request = new HeadsRpc(new(3), new() { [new(3)] = new(5), [new(7)] = new(1) });
+        var request = new OwnerStepsRpc(new(3), new() { [new(3)] = new(5), [new(7)] = new(1) });
         using var encoder = new RecordEncoder();
 
         request.Write(encoder);
 
         Assert.Equal("39 030203050701", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
-        var response = new RecordDecoder(encoder.WrittenSpan[1..]);
-        Assert.Equal(new JournalOffset(1), request.ReadResponse(ref response)[new(7)]);
+    }
+
+    [Fact]
+    public void Response_with_records_keeps_its_form()
+    {
+        var decoder = new RecordDecoder(Convert.FromHexString("02" + "0309020800" + "070100"));
+
+        var found = new OwnerStepsRpc(new(3), []).ReadResponse(ref decoder);
+
+        Assert.True(decoder.AtEnd);
+        Assert.Equal((9L, 8L), (found[new(3)].Head.Value, found[new(3)].Batch!.Next.Value));
+        Assert.Equal(new OwnedSteps(new(1), null), found[new(7)]);
     }
 
     [Fact]

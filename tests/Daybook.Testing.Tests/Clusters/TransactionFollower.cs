@@ -121,7 +121,7 @@ internal sealed class TransactionFollower(SimulatedCluster cluster)
         private readonly IStepSource _journals = book.Client.Transactions.Source();
 
         public ValueTask<(TransactionReaders Readers, CurrentModel Models)> TransactionsAsync(CancellationToken cancellationToken) =>
-            new((book.Client.Transactions with { Source = () => this }, book.Client.Models));
+            new((book.Client.Transactions with { Source = () => this, Shared = null }, book.Client.Models));
 
         public ValueTask<SequenceBound> BoundAsync(PartitionId partition, SequenceNumber seen, CancellationToken cancellationToken) =>
             _journals.BoundAsync(partition, seen, cancellationToken);

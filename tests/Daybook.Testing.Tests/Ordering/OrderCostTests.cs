@@ -37,10 +37,10 @@ public sealed class OrderCostTests
         {
             await Task.Delay(TimeSpan.FromSeconds(Seconds), cluster.Time);
 
-            var polls = _requests.Where(request => request.Kind == RpcKind.Heads)
+            var polls = _requests.Where(request => request.Kind == RpcKind.OwnerSteps)
                 .CountBy(request => cluster.Books.Single(silo => silo.Engine.Router.Owns(request.Partition))).ToList();
             Assert.DoesNotContain(_requests, request => request.Kind == RpcKind.Steps);
-            Assert.InRange(polls.Count, Silos - 1, Silos); // a read follows a partition that moves to the build's own silo
+            Assert.Equal(Silos - 1, polls.Count);
             Assert.All(polls, silo => Assert.InRange(silo.Value, Seconds, (2 * Seconds) + 1));
         });
     }

@@ -19,10 +19,14 @@ internal sealed record ApplicationCounts
 
     public required double IdleLettersPerMinute { get; init; }
 
+    public required IReadOnlyDictionary<string, double> IdleLettersByKind { get; init; }
+
     public required double IdleStatusCallsPerMinute { get; init; }
 
     /// <summary>The letters that a deposit in an idle book causes until all consumers have it.</summary>
     public required double LoneLetters { get; init; }
+
+    public required IReadOnlyDictionary<string, double> LoneLettersByKind { get; init; }
 
     public required double LoneCoordinatorWrites { get; init; }
 
@@ -48,8 +52,11 @@ internal sealed record ApplicationCounts
         {
             IdleFramesPerMinute = idle.Frames / period.TotalMinutes,
             IdleLettersPerMinute = idle.Letters / period.TotalMinutes,
+            IdleLettersByKind = idle.LettersByKind.ToDictionary(each => each.Key, each => each.Value / period.TotalMinutes),
             IdleStatusCallsPerMinute = idle.StatusCalls / period.TotalMinutes,
             LoneLetters = ((double)lone.Letters / LoneDeposits) - (idle.Letters * idleShareOfLone),
+            LoneLettersByKind = lone.LettersByKind.ToDictionary(each => each.Key,
+                each => ((double)each.Value / LoneDeposits) - (idle.LettersByKind.GetValueOrDefault(each.Key) * idleShareOfLone)),
             LoneCoordinatorWrites =
                 ((double)lone.CoordinatorWrites.Values.Sum() / LoneDeposits) - (idle.CoordinatorWrites.Values.Sum() * idleShareOfLone),
             CoordinatorWritesPerSecond = loaded.CoordinatorWrites.ToDictionary(each => each.Key, each => each.Value / period.TotalSeconds),

@@ -24,6 +24,11 @@ internal sealed class SimulatedApplicationScenario : IScenario
     {
         foreach (var (records, perSecond) in counts.CoordinatorWritesPerSecond)
             NewReport(arguments).Add("records", records).Add("writes_per_s", perSecond).Print();
+        foreach (var kind in counts.IdleLettersByKind.Keys.Union(counts.LoneLettersByKind.Keys))
+        {
+            NewReport(arguments).Add("letters", kind).Add("idle_per_minute", counts.IdleLettersByKind.GetValueOrDefault(kind))
+                .Add("lone", counts.LoneLettersByKind.GetValueOrDefault(kind)).Print();
+        }
         NewReport(arguments)
             .Add("idle_frames_per_minute", counts.IdleFramesPerMinute).Add("idle_letters_per_minute", counts.IdleLettersPerMinute)
             .Add("idle_status_calls_per_minute", counts.IdleStatusCallsPerMinute)

@@ -38,7 +38,7 @@ internal sealed class TimedSiloNetwork(SiloCluster cluster, TimedSilo self)
         if (to != self && cluster.Traffic is { } traffic)
         {
             traffic.Frames++;
-            traffic.Letters += LetterFrame.Read(frame).Letters.Length;
+            Array.ForEach(LetterFrame.Read(frame).Letters, traffic.NoteLetter);
         }
         Call(to, () => to.Network.Receive(self, frame));
         return Task.CompletedTask;

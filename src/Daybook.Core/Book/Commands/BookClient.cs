@@ -72,7 +72,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
             feeds, () => new JournalSteps(partitions, partitions is LocalPartitionClient ? feeds as BookFeeds : null), retries, scheduler,
             time)
         {
-            Removals = new(models, feeds, retries, scheduler, time), Barrier = new(partitions, scheduler.RunningClock(time)),
+            Removals = new(models, feeds, retries, scheduler, time),
+            Barrier = new(partitions, scheduler.RunningClock(time)),
+            Shared = SharedSteps.For(partitions, feeds.Memory, time),
         };
         var reader = new BookReader(transactions, models);
         var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time)

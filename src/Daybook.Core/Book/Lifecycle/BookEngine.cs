@@ -210,7 +210,8 @@ internal sealed class BookEngine
     private DeployWatch NewDeploys(ReadModels models)
     {
         var ledgers = new OrderedSource(Plan.Options.Partitions) { Stored = Feeds };
-        ledgers.Connect(Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions) }, Local, Router);
+        var readers = Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions), Shared = null };
+        ledgers.Connect(readers, Local, Router);
         return new DeployWatch(models, Progress, Storage, Feeds, ledgers, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
     }
 

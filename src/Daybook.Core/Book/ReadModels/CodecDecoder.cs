@@ -1,3 +1,4 @@
+using Daybook.Core.Consumers;
 using Daybook.Core.Model;
 using Daybook.Projections;
 
@@ -17,7 +18,7 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
     public object? Decode(RecordedEvent recorded)
     {
         var codec = models.Now.Codec;
-        return codec.IsKnown(recorded.Type) ? codec.Read(recorded.Type, recorded.Data.Span) : null;
+        return codec.IsKnown(recorded.Type) ? SharedBodies.Read(codec, recorded) : null;
     }
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>

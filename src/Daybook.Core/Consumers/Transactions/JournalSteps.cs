@@ -42,7 +42,7 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
     {
         if (stored?.IsOwned(partition) is not false)
         {
-            var request = new StepsRpc(partition, from, size) { Filter = filter, Idle = (partitions as RoutedPartitions)?.Idle };
+            var request = new StepsRpc(partition, from, size) { Filter = filter };
             return await partitions.QueryAsync(request, cancellationToken).ConfigureAwait(false);
         }
         var feed = await LedgersOfAsync(partition, cancellationToken).ConfigureAwait(false);

@@ -42,6 +42,9 @@ internal sealed class SparseSteps(IStepSource journals, JournalExtent[] extents,
         return true;
     }
 
+    /// <summary>The same survey for another access to the journals.</summary>
+    public SparseSteps Over(IStepSource other) => new(other, extents, surveyed);
+
     public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
         journals.MeasureAsync(partition, cancellationToken);
 

@@ -17,6 +17,9 @@ internal sealed class StepFetcher(IStepSource source, TransactionReaders readers
     private readonly Signal _read = new(readers.Scheduler);
     private readonly CancellationTokenSource _stop = readers.Feeds.Closing.Link(CancellationToken.None);
 
+    /// <summary>Its place among the readers that share their reads, which it gives up when it is disposed.</summary>
+    public IDisposable? Shared { get; init; }
+
     /// <summary>Whether a batch or a bound has arrived.</summary>
     public bool HasInput => Array.Exists(_reading, static read => read is { IsCompleted: true })
         || Array.Exists(_bounding, static bound => bound is { IsCompleted: true });
@@ -74,6 +77,7 @@ internal sealed class StepFetcher(IStepSource source, TransactionReaders readers
     public async ValueTask DisposeAsync()
     {
         _memory.Dispose();
+        Shared?.Dispose();
         await readers.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
         _stop.Dispose();
     }

@@ -17,6 +17,9 @@ internal sealed record TransactionReaders(
 
     public required ReadBarrier Barrier { get; init; }
 
+    /// <summary>Lets endless readers share their reads; null if each reads alone.</summary>
+    public SharedSteps? Shared { get; init; }
+
     public MergeRules Rules { get; init; } = MergeRules.ByCommand;
 
     /// <summary>Checks a position, and opens a reader there.</summary>
@@ -39,10 +42,14 @@ internal sealed record TransactionReaders(
             var later = await MeasureAsync(source, cancellationToken).ConfigureAwait(false);
             extents = [.. extents.Select((extent, i) => extent with { End = later[i].End })];
         }
-        if (Rules.Selects is not null && Rules.Ranges?.Invoke() is { } filter && new SparseSteps(source, extents, filter) is var sparse
-            && await sparse.SurveyAsync(start, this, cancellationToken).ConfigureAwait(false))
-            (source, start) = (sparse, TransactionPosition.At(book, extents.Select((_, i) => start.NextOf(new PartitionId(i)))));
-        return new TransactionReader(new TransactionMerge(start, extents, isEndless, Rules), new StepFetcher(source, this), this)
+        var sparse = await TrySurveyAsync(source, extents, start, cancellationToken).ConfigureAwait(false);
+        if (sparse is not null)
+            start = TransactionPosition.At(book, extents.Select((_, i) => start.NextOf(new PartitionId(i))));
+        var shared = isEndless && Rules.Limit is null ? Shared?.Join(source, extents) : null;
+        source = shared ?? source;
+        source = sparse?.Over(source) ?? source;
+        var fetcher = new StepFetcher(source, this) { Shared = shared };
+        return new TransactionReader(new TransactionMerge(start, extents, isEndless, Rules), fetcher, this)
         {
             BeganAfterTruncation = from is null && isTruncated,
         };
@@ -81,6 +88,16 @@ internal sealed record TransactionReaders(
                     $"{extent.End} for a process that does not own it. Try again, or read in the owner's process.");
             PositionCheck.End(partition, new ReadPlace(position.NextOf(partition)), extent.End);
         }
+    }
+
+    /// <returns>Null if the merge must not skip transactions.</returns>
+    private async ValueTask<SparseSteps?> TrySurveyAsync(
+        IStepSource source, JournalExtent[] extents, TransactionPosition start, CancellationToken cancellationToken)
+    {
+        if (Rules.Selects is null || Rules.Ranges?.Invoke() is not { } filter)
+            return null;
+        var sparse = new SparseSteps(source, extents, filter);
+        return await sparse.SurveyAsync(start, this, cancellationToken).ConfigureAwait(false) ? sparse : null;
     }
 
     private ValueTask<JournalExtent[]> MeasureAsync(IStepSource source, CancellationToken token) => Feeds.Closing.EndsAsync(

@@ -3,7 +3,11 @@ namespace Daybook.Core.Log;
 /// <summary>A run of a journal as a reader by transaction needs it: events stand where they are stored, also if only prepared.</summary>
 /// <param name="Next">The offset to ask for next.</param>
 /// <param name="Steps">The records that store, commit or abort events, in order.</param>
-internal sealed record StepBatch(JournalOffset Next, IReadOnlyList<JournalStep> Steps);
+internal sealed record StepBatch(JournalOffset Next, IReadOnlyList<JournalStep> Steps)
+{
+    /// <summary>Computes the <see cref="EventWeight"/> of its events.</summary>
+    public long Weight => Steps.Sum(static step => EventWeight.Of(step.Events));
+}
 
 /// <summary>A record that stores, commits or aborts events.</summary>
 /// <param name="Position">The record.</param>

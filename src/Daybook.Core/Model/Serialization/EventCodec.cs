@@ -39,6 +39,9 @@ internal sealed class EventCodec(
 
     public bool IsKnown(string type) => _byName.ContainsKey(type);
 
+    /// <summary>Whether it is proved that no event of a type can be changed.</summary>
+    public bool IsImmutable(Type type) => _byType.Find(type) is { IsIdentity: true };
+
     /// <summary>The stored name of a registered type.</summary>
     public string NameOf(Type type) => _byType[type].Name;
 

@@ -179,7 +179,7 @@ internal sealed class PartitionServer(
         RpcKind.Steps => StepsRpc.Read(ref decoder),
         RpcKind.Bound => BoundRpc.Read(ref decoder),
         RpcKind.OwnerBounds => OwnerBoundsRpc.Read(ref decoder),
-        RpcKind.Heads => HeadsRpc.Read(ref decoder),
+        RpcKind.OwnerSteps => OwnerStepsRpc.Read(ref decoder),
         RpcKind.Barrier => BarrierRpc.Read(ref decoder),
         RpcKind.LastRemoval => new LastRemovalRpc(new PartitionId(decoder.ReadCount())),
         RpcKind.Streams => StreamsRpc.Read(ref decoder),

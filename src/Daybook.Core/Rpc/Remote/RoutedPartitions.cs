@@ -17,7 +17,10 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     /// <summary>Asks the partitions of other processes.</summary>
     public RemotePartitions Remote => elsewhere;
 
-    public IdleJournals Idle { get; } = new(elsewhere, level, router.Scheduler);
+    public PartitionRouter Router => router;
+
+    /// <summary>Whether the book's level allows requests that cover all partitions of a process.</summary>
+    public bool AsksByProcess => level.Value >= BookLevels.V06;
 
     private Func<WriteRequest, WindowSlot, ValueTask<Outcome>> Route => field ??= RouteAsync;
 

@@ -13,8 +13,17 @@ internal static class RpcFrame
     private const int TicketBytes = 16;
     private const int BookBytes = 16;
 
-    public static bool IsWrite(ReadOnlySpan<byte> frame) =>
-        frame.Length > 1 + BookBytes && frame[0] == Format && frame[1 + BookBytes] == (byte)RpcKind.Write;
+    public static bool IsWrite(ReadOnlySpan<byte> frame) => frame is [Format, ..] && KindOf(frame) == RpcKind.Write;
+
+    /// <summary>Whether a request is repeated even in an idle book, where its response comes only when the owner's wait ends.</summary>
+    public static bool IsIdlePoll(ReadOnlySpan<byte> frame) => KindOf(frame) == RpcKind.OwnerSteps;
+
+    /// <returns>Null if the frame is too short, or has an unknown format.</returns>
+    public static RpcKind? KindOf(ReadOnlySpan<byte> frame)
+    {
+        var at = frame is [TicketFormat, ..] ? 1 + TicketBytes + BookBytes : 1 + BookBytes;
+        return frame.Length > at && frame[0] is Format or TicketFormat ? (RpcKind)frame[at] : null;
+    }
 
     /// <returns>Null for a frame without a ticket.</returns>
     public static Guid? TicketOf(ReadOnlySpan<byte> frame) =>

@@ -86,7 +86,6 @@ internal sealed class RpcSender(
                 if (isDone)
                     return answer!;
                 cancellationToken.ThrowIfCancellationRequested();
-                await request.PauseAsync(cancellationToken).ConfigureAwait(false);
             }
         }
         finally

@@ -38,6 +38,8 @@ internal sealed class OpenRequests<TPeer>(
         }
         var late = TimeSpan.FromTicks(Math.Clamp(Late * _usual.Ticks, RouteTimes.Tick.Ticks, RouteTimes.LatestInquiry.Ticks));
         var request = new Request(partition, new Letter(LetterKind.Request, ++_last, bytes), response, now, timeout, late);
+        if (RpcFrame.IsIdlePoll(bytes))
+            request.NextInquiry = RouteTimes.PollInquiry;
         _open.Add(_last, request);
         if (ownerOf(partition) is { } owner)
             Send(request, owner);

@@ -9,6 +9,9 @@ internal static class RouteTimes
     /// <summary>The first inquiry about a request is made by this age, and the next whenever its age has doubled.</summary>
     public static readonly TimeSpan LatestInquiry = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>The first inquiry about an idle poll is made at this age, after its owner's wait has ended.</summary>
+    public static readonly TimeSpan PollInquiry = TimeSpan.FromMilliseconds(600);
+
     /// <summary>The longest time between two inquiries about a request.</summary>
     public static readonly TimeSpan RarestInquiry = TimeSpan.FromSeconds(1);
 

@@ -37,6 +37,19 @@ internal sealed class OrderedHeads(OrderedSource source, BuildLimit? limit)
     public async ValueTask MeasureAsync(CancellationToken cancellationToken) => _measured =
         await Task.WhenAll(source.Partitions.Select(each => source.MeasureAsync(each, cancellationToken))).ConfigureAwait(false);
 
+    /// <summary>Takes the ends from the polls of other processes, which costs no request.</summary>
+    /// <returns>False if only a measurement can show them.</returns>
+    public bool TryRefresh()
+    {
+        if (limit is not null || source.Polled is not { } polled)
+            return false;
+        _measured = [.. source.Partitions.Select(each => new FeedRange(Measured(each).Start, Later(each, polled.HeadOf(each))))];
+        return true;
+    }
+
+    private JournalOffset Later(PartitionId partition, JournalOffset head) =>
+        head > Measured(partition).End ? head : Measured(partition).End;
+
     private JournalOffset Limited(PartitionId partition, JournalOffset head) =>
         Parked.Contains(partition) ? default : limit?.Of(partition) is { } end && end < head ? end : head;
 }

@@ -80,7 +80,7 @@ internal sealed class OrderedReader(
         var batch = new MergedBatch([], new(default, default, []), _read);
         (_room, _bytes) = (Documents.Fitting(MostRecords()), 0);
         batch = await AddAsync(batch, (await merge.ReadAsync(_room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
-        if (context.Rounds is { Load.IsBusy: true } && heads.AreRemote && !IsFarBehind)
+        if (context.Rounds is { Load.IsBusy: true } && heads.AreRemote && !IsFarBehind && !heads.TryRefresh())
             await TryMeasureAsync(end).ConfigureAwait(false);
         var ends = heads.Now();
         if (IsComplete())

@@ -43,6 +43,9 @@ internal sealed class OrderedSource(int count)
     /// <summary>The head of a partition that is owned in this process; null for any other.</summary>
     public JournalOffset? HeadOf(PartitionId partition) => Router?.HeadOf(partition);
 
+    /// <summary>The reads that the builds share, if their polls show how far the journals of other processes have grown.</summary>
+    public SharedSteps? Polled => _readers.Shared is { PollsOwners: true } shared ? shared : null;
+
     /// <summary>Asks the owner of a partition which records it has. An owner that was replaced does not answer.</summary>
     /// <exception cref="DaybookException">A transient error if it has had no owner for the length of a request.</exception>
     public async Task<FeedRange> MeasureAsync(PartitionId partition, CancellationToken cancellationToken)

@@ -18,6 +18,11 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     private readonly List<JournalStep> _parts = [];
     private readonly JournalOffset[] _countedFor = new JournalOffset[lanes.Length];
     private readonly bool _mayBeUnsure = !rules.IsByRecord && Array.Exists(lanes, static lane => lane.Extent.Start.Value > 0);
+
+    /// <summary>During an advance, each lane with a record is here or in <see cref="_blocked"/>. Ties go by partition.</summary>
+    private readonly PriorityQueue<MergeLane, (SequenceNumber Place, int Partition)> _ready = new(lanes.Length);
+
+    private readonly List<MergeLane> _blocked = [];
     private BranchCensus? _census;
 
     /// <summary>Whether records may have been skipped. It treats them like truncated ones, but reports no loss.</summary>
@@ -43,7 +48,11 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     public void Advance(int maxUnits)
     {
         IsUnsure = false;
-        while (output.Units < maxUnits && Least() is ({ } lane, var place) && order.MayTake(place))
+        _ready.Clear();
+        _blocked.Clear();
+        foreach (var lane in lanes)
+            Enqueue(lane);
+        while (output.Units < maxUnits && DequeueLeast() is ({ } lane, var place) && order.MayTake(place))
         {
             IsUnsure = _mayBeUnsure && PassesUnsure(place);
             if (IsUnsure)
@@ -54,6 +63,8 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
                 if (output.Units >= maxUnits || (rules.IsByRecord ? PlaceOf(lane) != place : !place.IsStored || lane.Head?.Number != place))
                     break;
             }
+            Enqueue(lane);
+            order.NoteMoved(lane);
         }
     }
 
@@ -71,16 +82,29 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
     /// <summary>The branch that a lane has held longest; null if it holds none.</summary>
     public JournalStep? OldestIn(MergeLane lane) => _held[lane.Partition.Value].Values.MinBy(step => step.Position.Offset.Value);
 
-    /// <summary>The lane with the least record that is not blocked.</summary>
-    private (MergeLane? Lane, SequenceNumber Place) Least()
+    private void Enqueue(MergeLane lane)
     {
-        var least = (Lane: default(MergeLane), Place: SequenceNumber.MaxValue);
-        foreach (var lane in lanes)
+        if (PlaceOf(lane) is { } place)
+            _ready.Enqueue(lane, (place, lane.Partition.Value));
+    }
+
+    /// <summary>The lane with the least record that is not blocked. Only a move of a lane can change its place.</summary>
+    private (MergeLane? Lane, SequenceNumber Place) DequeueLeast()
+    {
+        for (var i = _blocked.Count - 1; i >= 0; i--)
         {
-            if (PlaceOf(lane) is { } place && place < least.Place && AwaitedBy(lane) is null)
-                least = (lane, place);
+            if (AwaitedBy(_blocked[i]) is not null)
+                continue;
+            Enqueue(_blocked[i]);
+            _blocked.RemoveAt(i);
         }
-        return least;
+        while (_ready.TryDequeue(out var lane, out var key))
+        {
+            if (AwaitedBy(lane) is null)
+                return (lane, key.Place);
+            _blocked.Add(lane);
+        }
+        return default;
     }
 
     /// <summary>By record and without numbers, only the times of visible events count, as for a reader of all events.</summary>

@@ -45,7 +45,7 @@ internal sealed class MergeLane(PartitionId partition, JournalExtent extent, Tra
     public void Add(StepBatch batch)
     {
         _batches.Enqueue(batch);
-        Bytes += WeightOf(batch);
+        Bytes += batch.Weight;
         Read = batch.Next;
         if (batch.Steps is [.., var last])
             Greatest = SequenceNumber.Max(Greatest, last.Number);
@@ -66,10 +66,8 @@ internal sealed class MergeLane(PartitionId partition, JournalExtent extent, Tra
                     return;
                 }
             }
-            Bytes -= WeightOf(batch);
+            Bytes -= batch.Weight;
             output.Pass(new Position(partition, _batches.Dequeue().Next.Plus(-1)));
         }
     }
-
-    private static long WeightOf(StepBatch batch) => batch.Steps.Sum(static step => EventWeight.Of(step.Events));
 }

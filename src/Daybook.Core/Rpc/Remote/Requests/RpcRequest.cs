@@ -37,7 +37,7 @@ internal enum RpcKind : byte
     Introduction = 36,
     Branch = 37,
     OwnerBounds = 38,
-    Heads = 39,
+    OwnerSteps = 39,
     AsOf = 41,
     DatedRecords = 42,
     Query = 47,
@@ -75,9 +75,6 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
 
     /// <summary>Describes the application's types that the request carries; null if it has none.</summary>
     public virtual IntroductionRpc? Introduction() => null;
-
-    /// <summary>Runs between the attempts of a request that <see cref="MayBeSlow"/>, while its owner has no response yet.</summary>
-    public virtual ValueTask PauseAsync(CancellationToken cancellationToken) => default;
 
     /// <summary>Writes the arguments. Most requests begin with the partition.</summary>
     public virtual void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
