@@ -63,19 +63,21 @@ internal sealed class StepTail(PartitionId partition, MemoryHolder memory, Sched
     private JournalOffset Start => _chunks.TryPeek(out var first) ? first.From : _end;
 
     /// <summary>The tails of all journals together keep to an eighth of the working share.</summary>
-    private bool IsFull => _bytes > MostBytes || memory.Bytes > memory.Share.Size / 8;
+    private bool IsShort => memory.Bytes > memory.Share.Size / 8;
+
+    private bool IsFull => _bytes > MostBytes || IsShort;
 
     /// <summary>Decides how a reader gets its next batch.</summary>
     /// <param name="reader">Its number.</param>
     /// <param name="from">Its next record.</param>
-    /// <param name="size">Its limit, which has bytes only if its memory is short.</param>
+    /// <param name="size">The most that it takes.</param>
     /// <param name="isFiltered">Whether it can skip records when it reads alone.</param>
     public TailTurn Ask(long reader, JournalOffset from, ReadLimit size, bool isFiltered)
     {
         lock (_lock)
         {
             var isNear = _readers.Count > 0 && from.Value >= Start.Value - Near && from.Value <= _end.Value + Near;
-            var prefersOwnRead = size.Bytes is not null || (isFiltered && _head.Value - from.Value > Near);
+            var prefersOwnRead = (IsShort && from >= _end) || (isFiltered && _head.Value - from.Value > Near);
             if (from < _head && (!isNear || prefersOwnRead))
             {
                 Forget(reader);
@@ -83,7 +85,7 @@ internal sealed class StepTail(PartitionId partition, MemoryHolder memory, Sched
             }
             if (!isNear)
                 Restart(from);
-            var batch = Take(reader, from, size.Records);
+            var batch = Take(reader, from, size);
             _readers[reader] = batch?.Next ?? from;
             Trim();
             var mustReadAlone = from < _end || (_failures > 0 && from < _head);
@@ -170,19 +172,21 @@ internal sealed class StepTail(PartitionId partition, MemoryHolder memory, Sched
     }
 
     /// <summary>A reader gets nothing that was read before it joined, because a removal may have rewritten those records since.</summary>
-    private StepBatch? Take(long reader, JournalOffset from, int records)
+    private StepBatch? Take(long reader, JournalOffset from, ReadLimit size)
     {
         if (from < Start || from >= _end)
             return null;
         var steps = new List<JournalStep>();
         var next = from;
+        var bytes = 0L;
         foreach (var chunk in _chunks.Where(each => each.Batch.Next > from).TakeWhile(each => each.LastReader >= reader))
         {
             foreach (var step in chunk.Batch.Steps.Where(step => step.Position.Offset >= from))
             {
-                if (steps.Count >= records)
+                if (steps.Count >= size.Records || bytes >= size.Bytes)
                     return new StepBatch(step.Position.Offset, steps);
                 steps.Add(step);
+                bytes += EventWeight.Of(step.Events);
             }
             next = chunk.Batch.Next;
         }
