@@ -111,7 +111,7 @@ public sealed class ConcurrentLookupTests : IAsyncLifetime
     private Task<FoundCommand?> SearchAsync(ConcurrentLookups lookups, int places) => lookups.FirstAsync(Enumerable.Range(0, places), _ =>
     {
         _asked.Add(new TaskCompletionSource<FoundCommand?>());
-        return new(_asked[^1].Task);
+        return new ValueTask<FoundCommand?>(_asked[^1].Task);
     }).AsTask();
 
     /// <summary>Gives each partition several runs.</summary>

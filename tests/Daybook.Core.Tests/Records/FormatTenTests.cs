@@ -8,7 +8,7 @@ namespace Daybook.Core.Tests.Records;
 /// <summary>The frame with a set of features. Books hold these bytes, so a failure here is never fixed in the fixture.</summary>
 public sealed class FormatTenTests
 {
-    private const EntryFeatures Future = (EntryFeatures)0x0100;
+    private const EntryFeatures Future = (EntryFeatures)0x4000;
 
     private readonly JournalFixture _fixture = JournalFixture.Read("journal-v10.txt");
 
@@ -35,7 +35,7 @@ public sealed class FormatTenTests
     public void Unknown_feature_is_a_newer_format_and_a_flipped_bit_is_damage()
     {
         var newer = Assert.Throws<DaybookException>(() => Open(End(Future, 1)));
-        Assert.Equal((ErrorCode.NewerFormat, true), (newer.Code, newer.Message.Contains("0x0100", StringComparison.Ordinal)));
+        Assert.Equal((ErrorCode.NewerFormat, true), (newer.Code, newer.Message.Contains("0x4000", StringComparison.Ordinal)));
         for (var bit = 0; bit < 16; bit++)
         {
             var entry = End(EntryFeatures.None, 1);

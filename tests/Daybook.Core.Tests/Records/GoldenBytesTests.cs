@@ -32,7 +32,8 @@ public sealed class GoldenBytesTests
                 found.Add(cursor.Kind);
         }
         var later = Enum.GetValues<RecordKind>().Where(kind => // pinned elsewhere
-            kind is RecordKind.Resized or RecordKind.Removed or RecordKind.RecoveryPackedCommands or >= RecordKind.RunItems);
+            kind is RecordKind.Resized or RecordKind.Removed or RecordKind.Claim or RecordKind.RecoveryPackedCommands
+                or >= RecordKind.RunItems);
         Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. later]), found.Order());
     }
 

@@ -1,5 +1,6 @@
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Jobs;
 
 namespace Daybook;
@@ -12,6 +13,9 @@ internal sealed record BookSeams
 
     /// <summary>Wraps the transport of messages, for tests that observe or change them.</summary>
     public Func<ITransport, ITransport> Transport { get; init; } = static transport => transport;
+
+    /// <summary>Wraps what the search for a command id asks of other partitions, for tests that observe or change it.</summary>
+    public Func<IIdPeers, IIdPeers> IdPeers { get; init; } = static peers => peers;
 
     /// <summary>Wraps the steps of all jobs, for tests that inject faults.</summary>
     public Func<Job, JobStep, JobStep>? Steps { get; init; }

@@ -35,7 +35,7 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     {
         if (await RequestOfAsync(command, id, options).ConfigureAwait(false) is not { } request)
             return null;
-        var anonymous = TenantOf(options) with { Receipt = options.Receipt, IsRebuilt = options.IsRebuilt };
+        var anonymous = TenantOf(options) with { Receipt = options.Receipt, IsRebuilt = options.IsRebuilt, CausedAt = options.CausedAt };
         var probe = new RetryProbe(request.First.Stream, id, checksSender ? options : anonymous,
             CommandFingerprint.Under(options, request.Fingerprint), "", checksSender, requiresHeaders);
         return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;

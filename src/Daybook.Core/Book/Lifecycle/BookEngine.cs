@@ -32,6 +32,7 @@ internal sealed class BookEngine
         _agreement = new BookAgreement(plan.Agree, Storage);
         Level = new CurrentLevel(Storage, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
+        Ids = new IdChecks(plan, Storage, Level);
         Progress = Parts.Own(new BookProgress(Storage, plan.Jobs, plan.Logger)
         {
             Import = Upgrade.ReactionStartingAsync,
@@ -65,8 +66,7 @@ internal sealed class BookEngine
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         _closing.Token.Register(() => Network?.Close());
-        if (Services.Ids is { } ids)
-            ids.SearchAsync = new IdSearch(ids, Router, ids.IsSpread ? remote : null, Services).RunAsync;
+        Ids.Connect(Router, remote, Services);
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote, Level);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs,
             new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout) { MayExist = Projections.MayHave });
@@ -88,6 +88,8 @@ internal sealed class BookEngine
     public CurrentLevel Level { get; }
 
     public BookUpgrade Upgrade { get; }
+
+    public IdChecks Ids { get; }
 
     public BookProgress Progress { get; }
 
@@ -145,7 +147,7 @@ internal sealed class BookEngine
         Map = Plan.Map,
         Memory = Plan.PartitionMemory,
         Filters = new FilterBudget(Plan.Options.CommandFilterBytes, Plan.Memory.HasOwnCommandFilters ? null : heads.Filters),
-        Ids = NewIdDirectory(isSpread: Network is { HasOneOwner: false }),
+        Ids = Ids.Directory,
         HeadMemory = heads,
         FilterLoader = new FilterLoader(Plan.Scheduler, Plan.Time),
         Time = Plan.Time,
@@ -158,16 +160,11 @@ internal sealed class BookEngine
         Consumers = Plan.ReadModels.Names,
         Arriving = (partition, epoch, end, token) => Task.WhenAll(
             Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
+            Ids.ArriveAsync(token),
             Task.WhenAll(Plan.Features.Arriving.Select(arrive => arrive(token)))),
         Replayed = Upgrade.ReplayedAsync,
         Leaving = Progress.LeaveAsync,
     };
-
-    /// <summary>In a spread book, other processes may ask about ids even if this one checks none.</summary>
-    private IdDirectory? NewIdDirectory(bool isSpread) =>
-        Plan.Map.Count > 1 && (isSpread || Plan.Options.CommandIdScope != CommandIdScope.Partition)
-            ? new IdDirectory(Plan.Map, Plan.Options.CommandIdScope, isSpread)
-            : null;
 
     private BookFeeds NewFeeds()
     {

@@ -39,6 +39,7 @@ internal static partial class BookFactory
         engine.Leaks.Start(jobs, engine.Router);
         new DerivedHealer(engine.Storage, engine.Router, engine.Services).Start(jobs);
         engine.Upgrade.Start(jobs);
+        engine.Ids.Start(jobs);
         engine.Parts.Own(engine.Deploys).Start();
         engine.Progress.Start();
         return book;
@@ -61,6 +62,8 @@ internal static partial class BookFactory
             if (plan.Seams.Network is { HasOneOwner: false })
                 await MixedCluster.RefuseAsync(storage, cancellationToken).ConfigureAwait(false);
             await new BookAdmission(storage, plan).AdmitProcessAsync(cancellationToken).ConfigureAwait(false);
+            if (plan.ClaimsIds)
+                await storage.BeginClaimPeriodIfNewAsync(cancellationToken).ConfigureAwait(false);
         }
         catch
         {

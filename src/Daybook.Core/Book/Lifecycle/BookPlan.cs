@@ -12,6 +12,8 @@ namespace Daybook;
 /// <summary>What a book is started with.</summary>
 internal sealed record BookPlan
 {
+    private bool? _claimsIds;
+
     public required Func<CancellationToken, ValueTask<ILedgerStore>> Ledgers { get; init; }
 
     public required Func<CancellationToken, ValueTask<ICoordinator>> Coordinator { get; init; }
@@ -57,6 +59,10 @@ internal sealed record BookPlan
     public ProcessMemory PartitionMemory =>
         field ??= new(Memory, LimitsFor, Options.Partitions, isSpread: Seams.Network is { HasOneOwner: false });
 
+    /// <summary>Whether this process claims command ids at their homes, once the book has the level. It follows the model that the process
+    /// starts with.</summary>
+    public bool ClaimsIds => _claimsIds ??= Map.Count > 1 && Seams.Network is { HasOneOwner: false } && Models.Now.Edition.ClaimsIds;
+
     /// <summary>The sizes that partitions keep to at this moment.</summary>
     public PartitionLimits Limits => PartitionMemory.Now.Limits;
 
@@ -86,7 +92,7 @@ internal sealed record BookPlan
         SmallPointEvery = Options.RecoveryPointEvery == new DaybookOptions().RecoveryPointEvery
             ? Math.Max(180_000, Options.CommandWindow / 25 * 18)
             : int.MaxValue,
-        CommandRetention = Options.CommandRetention,
+        CommandRetention = Options.CommandRetention + (ClaimsIds ? IdClearance.Lifetime : TimeSpan.Zero),
         MaxStreams = Options.MaxStreamsPerTransaction,
         CountsEvents = HasOutlets,
         LedgerBytes = Options.LedgerBytes,

@@ -29,4 +29,7 @@ internal enum EntryFeatures : ushort
 
     /// <summary>The sequence numbers of the records follow the last one.</summary>
     Sequenced = 128,
+
+    /// <summary>Claims of command ids.</summary>
+    Claims = 256,
 }

@@ -27,6 +27,10 @@ internal readonly record struct Edition(int Number)
     /// <summary>For the book: an event that a sole subscriber has refused holds back the events of all partitions.</summary>
     public bool NackHoldsAllEvents => Number >= 1;
 
+    /// <summary>For the book: with several owners, a checked command claims its id at the id's home instead of asking all of them.
+    /// </summary>
+    public bool ClaimsIds => Number >= 1;
+
     /// <summary>The edition that a type declares, or else its nearest enclosing type, or else its assembly.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this release does not know the edition.</exception>
     public static Edition Of(Type? type)

@@ -58,32 +58,53 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
         CancellationToken cancellationToken)
     {
         var key = CommandKey.Of(id, index?.Key ?? 0);
-        return lookups.FirstAsync(runs.Where(open => open.MayContain(key, causedAt)), FindInAsync);
+        return lookups.FirstAsync(
+            runs.Where(open => open.MayContain(key, causedAt)), open => FindInAsync(journal, open, key, Match, cancellationToken));
 
-        async ValueTask<FoundCommand?> FindInAsync(OpenRun open)
-        {
-            foreach (var item in await open.Reader.FindAsync(key.Hash, cancellationToken).ConfigureAwait(false))
-            {
-                if (open.Run.Includes(item.Offset)
-                    && await ReadAsync(journal, partition, item, cancellationToken).ConfigureAwait(false) is { } found
-                    && found.Header.CommandId == id)
-                    return found;
-            }
-            return null;
-        }
+        FoundCommand? Match(in JournalRecord record, JournalOffset offset) => record.HasOutcome && record.Command.Id == id
+            ? new(record.Outcome(new Position(partition, offset)), CommandHeader.Of(record.Command))
+            : null;
     }
 
-    private static async ValueTask<FoundCommand?> ReadAsync(
-        JournalReader journal, PartitionId partition, RunItem item, CancellationToken cancellationToken)
+    /// <summary>The same for the latest claim with an <see cref="IdHome.KeyOf"/>.</summary>
+    /// <returns>Its claimants; null if no run has a claim.</returns>
+    public ValueTask<Claimant[]?> FindClaimantsAsync(
+        JournalReader journal, CommandId claimKey, long causedAt, ConcurrentLookups lookups, CancellationToken cancellationToken)
     {
-        var position = new Position(partition, item.Offset);
-        if (!item.Value.IsEmpty)
-            return Of(KeptOutcome.Read(item.Value.Span), position);
-        await foreach (var entry in journal.ReadAsync(item.Offset, item.Offset.Plus(1), cancellationToken).ConfigureAwait(false))
-            return Of(entry.RecordAt(item.Offset), position);
-        throw new DaybookException(ErrorCode.Unavailable, $"The record at {position} cannot be read yet.");
+        var key = CommandKey.Of(claimKey, index?.Key ?? 0);
+        return lookups.FirstAsync(
+            runs.Where(open => open.MayContain(key, causedAt)).OrderByDescending(open => open.Run.From),
+            open => FindInAsync(journal, open, key, Match, cancellationToken));
+
+        Claimant[]? Match(in JournalRecord record, JournalOffset _) =>
+            record.IsClaim && record.Claim.Header.Id == claimKey ? record.Claim.Claimants() : null;
     }
 
-    private static FoundCommand? Of(in JournalRecord record, Position position) =>
-        record.IsRemoved ? null : new(record.Outcome(position), CommandHeader.Of(record.Command));
+    /// <summary>Tries the records of a run that have a hash, latest first.</summary>
+    private static async ValueTask<TFound?> FindInAsync<TFound>(
+        JournalReader journal, OpenRun open, CommandKey key, Matcher<TFound> match, CancellationToken cancellationToken)
+        where TFound : class
+    {
+        var items = await open.Reader.FindAsync(key.Hash, cancellationToken).ConfigureAwait(false);
+        foreach (var item in items.Where(item => open.Run.Includes(item.Offset)).OrderByDescending(item => item.Offset))
+        {
+            if (await ReadAsync(journal, item, match, cancellationToken).ConfigureAwait(false) is { } found)
+                return found;
+        }
+        return null;
+    }
+
+    private static async ValueTask<TFound?> ReadAsync<TFound>(
+        JournalReader journal, RunItem item, Matcher<TFound> match, CancellationToken cancellationToken)
+        where TFound : class
+    {
+        if (!item.Value.IsEmpty)
+            return match(KeptOutcome.Read(item.Value.Span), item.Offset);
+        await foreach (var entry in journal.ReadAsync(item.Offset, item.Offset.Plus(1), cancellationToken).ConfigureAwait(false))
+            return match(entry.RecordAt(item.Offset), item.Offset);
+        throw new DaybookException(ErrorCode.Unavailable, $"The record at offset {item.Offset} cannot be read yet.");
+    }
+
+    private delegate TFound? Matcher<TFound>(in JournalRecord record, JournalOffset offset)
+        where TFound : class;
 }

@@ -18,10 +18,11 @@ internal sealed class ConcurrentLookups(int slots = 512)
     /// <summary>The result is that of asking the places in order: the first command or error ends the search, and no later place is
     /// waited for.</summary>
     /// <returns>Null if no place has the command.</returns>
-    public async ValueTask<FoundCommand?> FirstAsync<T>(IEnumerable<T> places, Func<T, ValueTask<FoundCommand?>> find)
+    public async ValueTask<TFound?> FirstAsync<T, TFound>(IEnumerable<T> places, Func<T, ValueTask<TFound?>> find)
+        where TFound : class
     {
         using var next = places.GetEnumerator();
-        Queue<Task<Result>>? started = null;
+        Queue<Task<Result<TFound>>>? started = null;
         while (started?.Count > 0 || next.MoveNext())
         {
             var first = started?.Count > 0 ? started.Dequeue() : TryAsync(find, next.Current, hasSlot: false);
@@ -45,15 +46,16 @@ internal sealed class ConcurrentLookups(int slots = 512)
     }
 
     /// <summary>Never throws, because a search that has its result does not wait for its other lookups.</summary>
-    private async Task<Result> TryAsync<T>(Func<T, ValueTask<FoundCommand?>> find, T place, bool hasSlot)
+    private async Task<Result<TFound>> TryAsync<T, TFound>(Func<T, ValueTask<TFound?>> find, T place, bool hasSlot)
+        where TFound : class
     {
         try
         {
-            return new Result(await find(place).ConfigureAwait(false), null);
+            return new Result<TFound>(await find(place).ConfigureAwait(false), null);
         }
         catch (Exception e)
         {
-            return new Result(null, ExceptionDispatchInfo.Capture(e));
+            return new Result<TFound>(null, ExceptionDispatchInfo.Capture(e));
         }
         finally
         {
@@ -62,5 +64,6 @@ internal sealed class ConcurrentLookups(int slots = 512)
         }
     }
 
-    private readonly record struct Result(FoundCommand? Found, ExceptionDispatchInfo? Error);
+    private readonly record struct Result<TFound>(TFound? Found, ExceptionDispatchInfo? Error)
+        where TFound : class;
 }

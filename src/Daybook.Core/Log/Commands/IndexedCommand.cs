@@ -13,7 +13,7 @@ internal readonly record struct IndexedCommand(CommandId Id, long Time, long Cau
     public static IndexedCommand Of(RecordedCommand command, JournalOffset offset) =>
         new(command.Id, command.Stamp.ToUnixTimeMilliseconds() + 1, command.CausedAt, offset);
 
-    /// <returns>False if the current record is not the outcome of a command.</returns>
+    /// <returns>False if the current record is neither the outcome of a command nor a claim.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool TryRead(in RecordCursor cursor, JournalOffset offset, out IndexedCommand command)
     {
@@ -29,8 +29,9 @@ internal readonly record struct IndexedCommand(CommandId Id, long Time, long Cau
         if (cursor.Kind is RecordKind.Prepared or RecordKind.Resolved or RecordKind.End) // most records of transactions
             return false;
         var record = cursor.Read();
-        if (record.HasOutcome)
-            command = Of(record.Command, offset);
-        return record.HasOutcome;
+        if (!record.HasOutcome && !record.IsClaim)
+            return false;
+        command = Of(record.IsClaim ? record.Claim.Header : record.Command, offset);
+        return true;
     }
 }

@@ -83,14 +83,29 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, Concu
 
     /// <summary>Looks a command up, and starts again if a run or its records were replaced meanwhile.</summary>
     /// <inheritdoc cref="CommandRuns.FindAsync"/>
-    public async ValueTask<FoundCommand?> FindAsync(PartitionId partition, CommandId id, long causedAt, CancellationToken cancellationToken)
+    public ValueTask<FoundCommand?> FindAsync(PartitionId partition, CommandId id, long causedAt, CancellationToken cancellationToken) =>
+        SearchAsync(runs => runs.FindAsync(journal, partition, id, causedAt, lookups, cancellationToken), cancellationToken);
+
+    /// <inheritdoc cref="CommandRuns.FindClaimantsAsync"/>
+    public ValueTask<Claimant[]?> FindClaimantsAsync(CommandId claimKey, long causedAt, CancellationToken cancellationToken) =>
+        SearchAsync(runs => runs.FindClaimantsAsync(journal, claimKey, causedAt, lookups, cancellationToken), cancellationToken);
+
+    /// <summary>Gives the memory of its filters back to the budget.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+            _isDisposed = true;
+        Refresh();
+    }
+
+    private async ValueTask<TFound> SearchAsync<TFound>(Func<CommandRuns, ValueTask<TFound>> search, CancellationToken cancellationToken)
     {
         while (true)
         {
             var runs = Current;
             try
             {
-                var found = await runs.FindAsync(journal, partition, id, causedAt, lookups, cancellationToken).ConfigureAwait(false);
+                var found = await search(runs).ConfigureAwait(false);
                 var worth = runs.All.Count(static open => open is { Filter: null, Reader.IsWorthFilter: true });
                 if (Interlocked.Exchange(ref _worth, worth) < worth)
                     FiltersWanted?.Invoke();
@@ -101,14 +116,6 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, Concu
                 cancellationToken.ThrowIfCancellationRequested();
             }
         }
-    }
-
-    /// <summary>Gives the memory of its filters back to the budget.</summary>
-    public void Dispose()
-    {
-        lock (_lock)
-            _isDisposed = true;
-        Refresh();
     }
 
     private void Fit(OpenRun[] runs)

@@ -60,6 +60,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             if (book.Level >= BookLevels.V05)
                 _clock.MovePast(SequenceNumber.EndOf(journal.Manifest.Ceiling?.Era ?? SequenceNumber.First.Era));
         }
+        await book.EndClaimPeriodAsync(cancellationToken).ConfigureAwait(false);
         foreach (var journal in _clock.Now.IsStored ? _journals : [])
             await journal.ReserveAsync(cancellationToken).ConfigureAwait(false);
         await SettleAsync(cancellationToken).ConfigureAwait(false);

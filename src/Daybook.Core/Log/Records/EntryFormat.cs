@@ -18,7 +18,8 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
     private const EntryFeatures Numbered = EntryFeatures.Sparse | Format8;
 
     /// <summary>The features that this release can read.</summary>
-    private const EntryFeatures Known = Numbered | EntryFeatures.Resized | EntryFeatures.Removed | EntryFeatures.Sequenced;
+    private const EntryFeatures Known =
+        Numbered | EntryFeatures.Resized | EntryFeatures.Removed | EntryFeatures.Sequenced | EntryFeatures.Claims;
 
     private const EntryFeatures Format4 = EntryFeatures.Headers | EntryFeatures.Results;
     private const EntryFeatures Format6 = Format4 | EntryFeatures.SealedValues;
@@ -43,7 +44,7 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
         7 => Format6 | EntryFeatures.Sparse,
         8 => Format8,
         9 => Format8 | EntryFeatures.Sparse,
-        Last => Known & ~(EntryFeatures.Sparse | EntryFeatures.Sequenced),
+        Last => Known & ~(EntryFeatures.Sparse | EntryFeatures.Sequenced | EntryFeatures.Claims),
         _ => EntryFeatures.None,
     });
 
@@ -51,6 +52,8 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a feature needs a higher level.</exception>
     public static EntryFormat For(EntryFeatures features, Version level)
     {
+        if ((features & EntryFeatures.Claims) != 0)
+            BookLevels.Require(level, BookLevels.V06, $"The journal feature '{EntryFeatures.Claims}'");
         if (level >= BookLevels.V03)
             return new(Last, features);
         if ((features & ~Numbered) is not EntryFeatures.None and var unnumbered)

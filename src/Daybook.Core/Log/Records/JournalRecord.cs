@@ -108,6 +108,12 @@ internal readonly ref struct JournalRecord
     /// <summary>The snapshot; only if <see cref="IsSnapshot"/>.</summary>
     public SnapshotRecord Snapshot => SnapshotRecord.Read(_body);
 
+    /// <summary>Whether it is the claim of a command id. It then has no <see cref="Command"/>, although the window remembers it.</summary>
+    public bool IsClaim => _kind == RecordKind.Claim;
+
+    /// <summary>The claim; only if <see cref="IsClaim"/>.</summary>
+    public ClaimRecord Claim => new(_body);
+
     /// <summary>For the commit of a <see cref="PreparedTransaction.IsFollower">follower</see>, the previous record of the stream of each
     /// prepared group. Empty for other commits, whose groups have it.</summary>
     public Location[] Previous()
@@ -146,7 +152,7 @@ internal readonly ref struct JournalRecord
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/> or <see cref="ErrorCode.Corrupted"/>.</exception>
     public void ThrowIfUnknown(LedgerId ledger)
     {
-        if (!HasOutcome && Step == TransactionStep.None && !IsSnapshot && !IsRemoved)
+        if (!HasOutcome && Step == TransactionStep.None && !IsSnapshot && !IsRemoved && !IsClaim)
             throw Unknown(ledger);
     }
 

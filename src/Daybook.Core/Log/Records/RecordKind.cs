@@ -37,6 +37,9 @@ internal enum RecordKind : byte
     /// <summary>What stays of a record of a deleted tenant; see <see cref="RemovedRecord"/>.</summary>
     Removed = 12,
 
+    /// <summary>The partitions that may record a command id; see <see cref="ClaimRecord"/>. Level 0.6.0.</summary>
+    Claim = 13,
+
     /// <summary>In a recovery point: remembered commands, oldest first.</summary>
     RecoveryCommands = 16,
 

@@ -232,7 +232,7 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     {
         while (block.TryRead(out var item))
         {
-            if (run.Includes(item.Offset))
+            if (run.Includes(item.Offset) && KeptOutcome.KindOf(item.Value.Span) != RecordKind.Claim) // claims name the old partitions
                 yield return item.Value;
         }
     }

@@ -60,13 +60,26 @@ internal sealed class CommandWindow(int capacity)
         return null;
     }
 
+    /// <summary>The last record with an id that may have several, as the key of a <see cref="ClaimRecord"/> does.</summary>
+    public Location? FindLatest(CommandId id)
+    {
+        var places = Places;
+        var latest = -1;
+        for (var probe = _index.First(PlaceIndex.Hash(id.Value)); probe.Place >= 0; probe = _index.Next(probe))
+        {
+            if (places.Contains(probe.Place) && IdOf(probe.Place) == id.Value)
+                latest = Math.Max(latest, (probe.Place - places.First) & PlaceRange.Mask);
+        }
+        return latest < 0 ? null : LocationOf(Oldest + latest);
+    }
+
     /// <summary>The record of the command with a number, which must still be here.</summary>
     public Location LocationOf(long number) => ChunkAt(number).LocationAt(WithinChunk(number));
 
     /// <summary>A command will be looked up soon (<see cref="PlaceIndex.Prefetch"/>).</summary>
     public void Prefetch(CommandId id) => _index.Prefetch(PlaceIndex.Hash(id.Value));
 
-    /// <summary>Adds a command that <see cref="Find"/> does not find.</summary>
+    /// <summary>Adds a command that <see cref="Find"/> does not find, or a claim.</summary>
     public void Add(CommandId id, Location location)
     {
         if (Count >= Capacity && Oldest < _released)

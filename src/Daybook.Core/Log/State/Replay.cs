@@ -54,6 +54,8 @@ internal sealed class Replay(PartitionState state)
         record.ThrowIfUnknown(at.Ledger);
         if (record.HasCommandId)
             state.Commands.Add(record.Command.Id, at);
+        if (record.IsClaim)
+            state.Commands.Add(record.Claim.Header.Id, at);
         if (record.IsAccepted)
             Advance(record.Groups, at, record.Command);
         if (record.IsSnapshot && _movesHeads)

@@ -45,6 +45,7 @@ internal static class BookKeys
     public const string KeysCheck = "checks/subject-keys";
     public const string UniqueCheck = "checks/unique-values";
     public const string MarksCheck = "checks/marks";
+    public const string ClaimsCheck = "checks/id-claims";
 
     // Prefixes. The records are one level below them.
     public const string Journals = "journals";

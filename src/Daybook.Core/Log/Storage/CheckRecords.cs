@@ -21,6 +21,9 @@ internal sealed class CheckRecords(string key)
     /// <summary>Which marks the stored events were compared with, and what was found.</summary>
     public static CheckRecords Marks { get; } = new(BookKeys.MarksCheck);
 
+    /// <summary>Since when all owners claim command ids.</summary>
+    public static CheckRecords Claims { get; } = new(BookKeys.ClaimsCheck);
+
     /// <summary>When the closed ledgers of a partition can have expired events.</summary>
     public static CheckRecords Retention(PartitionId partition) => new($"{BookKeys.RetentionChecks}/{partition}");
 

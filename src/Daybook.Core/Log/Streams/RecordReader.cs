@@ -67,6 +67,20 @@ internal sealed class RecordReader(JournalReader journal)
         return (record.Outcome(new Position(partition, OffsetOf(entry, at))), CommandHeader.Of(record.Command));
     }
 
+    /// <summary>When a command or a claim of the window was recorded.</summary>
+    public async ValueTask<DateTimeOffset> ReadStampAsync(Location at, CancellationToken cancellationToken)
+    {
+        var record = (await EntryAsync(at, cancellationToken).ConfigureAwait(false)).RecordAt(at.Byte).Read();
+        return record.IsClaim ? record.Claim.Header.Stamp : record.Command.Stamp;
+    }
+
+    /// <summary>The claimants in a record of the window; none if it is not a claim.</summary>
+    public async ValueTask<Claimant[]> ReadClaimantsAsync(Location at, CancellationToken cancellationToken)
+    {
+        var record = (await EntryAsync(at, cancellationToken).ConfigureAwait(false)).RecordAt(at.Byte).Read();
+        return record.IsClaim ? record.Claim.Claimants() : [];
+    }
+
     /// <summary>The entry that has a record.</summary>
     public async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)
     {

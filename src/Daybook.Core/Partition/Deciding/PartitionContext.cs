@@ -22,7 +22,7 @@ internal sealed class PartitionContext
         Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
         Outbox = new Outbox(ownership, Batches, limits);
         History = new CommandHistory(this);
-        Guard = ownership.Ids is { } ids ? new IdGuard(ids, Batches) : null;
+        Guard = ownership.Ids is { } ids ? new IdGuard(ids, ownership.Epoch, Batches) : null;
     }
 
     public PartitionId Id => _ownership.Id;

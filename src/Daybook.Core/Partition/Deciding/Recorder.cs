@@ -65,6 +65,13 @@ internal sealed class Recorder(PartitionContext context)
         return record.Commit();
     }
 
+    public Location Claim(in IdClaim claim, ReadOnlySpan<Claimant> claimants)
+    {
+        using var record = Begin(RecordKind.Claim);
+        ClaimRecord.Write(record.Encoder, claim.Key, context.Now, claim.CausedAt, claimants);
+        return record.Commit();
+    }
+
     public Location Prepared(TransactionId id, in CommandHeader header, LockedWrites writes)
     {
         using var record = Begin(RecordKind.Prepared);

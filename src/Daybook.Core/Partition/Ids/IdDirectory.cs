@@ -24,6 +24,9 @@ internal sealed class IdDirectory(PartitionMap map, CommandIdScope scope, bool i
 
     public bool IsSpread => isSpread;
 
+    /// <summary>Null unless this process claims ids at their homes, or will once the book has the level.</summary>
+    public KnownPeriod? Period { get; init; }
+
     /// <summary>Changes whenever the result of <see cref="MayBeOutsideWindows"/> may change. Never 0.</summary>
     public int Version => _view.Version;
 
@@ -66,7 +69,18 @@ internal sealed class IdDirectory(PartitionMap map, CommandIdScope scope, bool i
                     hits.Add((i, member.Partition));
             }
         }
-        return new IdSurvey([.. members.Where(IsCurrent).Select(member => member!.Partition)], hits);
+        return new IdSurvey([.. members.Where(IsCurrent).Select(member => member!.Partition)], hits)
+        {
+            IsClaiming = Period?.IsClaiming == true,
+        };
+    }
+
+    /// <summary>Revokes the clearances that other partitions than the asker have for an id.</summary>
+    public void RevokeOthers(in IdQuery query)
+    {
+        var shard = ShardOf(query.Id);
+        using (shard.Enter())
+            shard.RevokeOthers(query.Id, query.Asker);
     }
 
     /// <summary>Adds a partition whose window is in the shards, in place of its earlier ownership.</summary>

@@ -1,16 +1,21 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
 /// <summary>Keeps a partition's machine from recording an id that another partition has (invariant J5).</summary>
 /// <param name="ids">The partition in the directory.</param>
+/// <param name="epoch">That of its owner.</param>
 /// <param name="batches">Has the level of the journal.</param>
-internal sealed class IdGuard(PartitionIds ids, BatchQueue batches)
+internal sealed class IdGuard(PartitionIds ids, Epoch epoch, BatchQueue batches)
 {
     private readonly IdDirectory _directory = ids.Directory;
 
     public PartitionIds Ids => ids;
+
+    /// <summary>The monotonic time of this turn.</summary>
+    public TimeSpan Clock { get; set; }
 
     /// <summary>Ends the clearance of a request that has its reply. Any thread may call it.</summary>
     public static void Release(IdDirectory? directory, WriteRequest request)
@@ -29,7 +34,7 @@ internal sealed class IdGuard(PartitionIds ids, BatchQueue batches)
     public bool NeedsSearch(WriteRequest request)
     {
         if (request.Clearance is { } clearance)
-            return clearance.IsRevoked;
+            return clearance.IsRevoked || Clock > clearance.ValidUntil;
         return request.NeedsClearance = IsChecked(request) && (_directory.IsSpread || request.NeedsClearance || MayBeElsewhere(request));
     }
 
@@ -44,7 +49,12 @@ internal sealed class IdGuard(PartitionIds ids, BatchQueue batches)
             return null;
         var revocations = request.Clearance?.Revocations + 1 ?? 0;
         Release(_directory, request);
-        return request.Clearance = new IdClearance(QueryOf(request), revocations);
+        return request.Clearance = new IdClearance(QueryOf(request), revocations)
+        {
+            Claimant = request is RetryProbe ? null : new Claimant(ids.Partition, epoch),
+            Cause = request.Options.CausedAt,
+            ValidUntil = Clock + IdClearance.Lifetime,
+        };
     }
 
     /// <summary>Notes a locked aggregate of a command. The key of a new one may have been generated for this attempt.</summary>

@@ -43,6 +43,14 @@ internal sealed class PartitionIds
 
     public bool MayHaveInRuns(in IdQuery query) => query.Asker != Partition && _runs.MayContain(query.Id, query.CausedAt);
 
+    /// <summary>Adds an id of the window that needs no reservation.</summary>
+    public void Add(CommandId id)
+    {
+        var shard = Directory.ShardOf(id);
+        using (shard.Enter())
+            shard.Add(id, Partition);
+    }
+
     /// <summary>Adds an id that is about to be recorded. The caller holds the shard's lock.</summary>
     public void Reserve(IdShard shard, CommandId id)
     {
@@ -91,13 +99,6 @@ internal sealed class PartitionIds
         foreach (var id in _dropped)
             Remove(id);
         _dropped.Clear();
-    }
-
-    private void Add(CommandId id)
-    {
-        var shard = Directory.ShardOf(id);
-        using (shard.Enter())
-            shard.Add(id, Partition);
     }
 
     private void Remove(CommandId id)

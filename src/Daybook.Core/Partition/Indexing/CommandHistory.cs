@@ -36,6 +36,9 @@ internal sealed class CommandHistory(PartitionContext context)
     /// <summary>The requests that wait for a load outside the queue of a stream.</summary>
     public IEnumerable<Request> Parked => _loads.Values.Where(load => load.IsParked).Select(load => load.Request);
 
+    /// <summary>False while too many ids wait for the index.</summary>
+    public bool HasRoom => _window.Held < _window.Capacity + _excess + context.Limits.MaxIndexLag;
+
     /// <summary>Answers a retry, or refuses a command that the gate stops or for which there is no room.</summary>
     public IdCheck Check(WriteRequest request)
     {
@@ -58,7 +61,7 @@ internal sealed class CommandHistory(PartitionContext context)
         if (request is RetryProbe)
             return IdCheck.New;
         var refusal = context.Gate.Refuse(request.First.Stream, request.Options)
-            ?? (_window.Held < _window.Capacity + _excess + context.Limits.MaxIndexLag ? null : PartitionErrors.IndexLags(context.Id));
+            ?? (HasRoom ? null : PartitionErrors.IndexLags(context.Id));
         if (refusal is null)
             return IdCheck.New;
         context.Outbox.Fail(request, refusal);

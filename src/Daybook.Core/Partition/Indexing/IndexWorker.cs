@@ -176,12 +176,12 @@ internal sealed partial class IndexWorker : IDisposable
     {
         try
         {
-            var (_, header) = await new RecordReader(_journal.Reader).ReadCommandAsync(_partition, command, token).ConfigureAwait(false);
-            return _services.Time.GetUtcNow().UtcTicks - header.TimeTicks < IdleAfter.Ticks;
+            var recorded = await new RecordReader(_journal.Reader).ReadStampAsync(command, token).ConfigureAwait(false);
+            return _services.Time.GetUtcNow() - recorded < IdleAfter;
         }
         catch (DaybookException)
         {
-            return false; // it may have been removed, and filters are loaded on demand anyway
+            return false; // it may have been truncated, and filters are loaded on demand anyway
         }
     }
 

@@ -33,9 +33,8 @@ internal sealed class OldestCommand(PartitionOwner owner, TimeProvider time)
             owner.Post(request);
             if (await request.Task.ConfigureAwait(false) is not { IsNone: false } at || at == _read)
                 return;
-            var (_, header) = await new RecordReader(owner.Journal.Reader).ReadCommandAsync(owner.Id, at, CancellationToken.None)
-                .ConfigureAwait(false);
-            Volatile.Write(ref _inWindow, new DateTimeOffset(header.TimeTicks, TimeSpan.Zero).ToUnixTimeMilliseconds());
+            var recorded = await new RecordReader(owner.Journal.Reader).ReadStampAsync(at, CancellationToken.None).ConfigureAwait(false);
+            Volatile.Write(ref _inWindow, recorded.ToUnixTimeMilliseconds());
             _read = at;
         }
         catch (DaybookException)

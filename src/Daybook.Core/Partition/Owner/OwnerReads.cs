@@ -128,6 +128,30 @@ internal sealed class OwnerReads(
     public async ValueTask<FoundCommand?> FindForRetryAsync(CommandId id, Location? at, long causedAt) =>
         await FindAsync(id, at, causedAt, ended).ConfigureAwait(false) is { } found ? await OpenAsync(found).ConfigureAwait(false) : null;
 
+    /// <summary>The claimants in the latest claim of an id; none if it has no claim.</summary>
+    /// <param name="claim">The next claim.</param>
+    /// <param name="at">The durable record of the latest, if the window has it.</param>
+    public async ValueTask<Claimant[]> FindClaimantsAsync(IdClaim claim, Location? at)
+    {
+        try
+        {
+            try
+            {
+                if (at is { } record)
+                    return await new RecordReader(journal.Reader).ReadClaimantsAsync(record, ended).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+            {
+                // A run has kept it.
+            }
+            return await runs.FindClaimantsAsync(claim.Key, claim.CausedAt, ended).ConfigureAwait(false) ?? [];
+        }
+        catch (Exception e)
+        {
+            throw ended.IsCancellationRequested ? PartitionErrors.NoOwner(partition, null) : PartitionErrors.IndexUnreadable(partition, e);
+        }
+    }
+
     private async ValueTask<CommandLoaded> SearchAsync(CommandLoad load, IdClearance clearance)
     {
         try

@@ -96,6 +96,14 @@ internal static class PartitionErrors
         $"Partition {partition} cannot read its command index, so it cannot tell whether the id was used before. This attempt wrote " +
         $"nothing; send again with the same id. The read failed with: {ExceptionText.Of(why)}", why);
 
+    /// <summary>For a claim that reaches its home before the journal has followed the book to its level.</summary>
+    public static DaybookException NotRaised(PartitionId partition) => new(ErrorCode.NotOwner,
+        $"Partition {partition} has not reached the level of the book yet. Try again; nothing was written.");
+
+    /// <summary>For a question that only a later owner can answer.</summary>
+    public static DaybookException Superseded(PartitionId partition) => new(ErrorCode.NotOwner,
+        $"Partition {partition} has a later owner than this process. Try again; nothing was written.");
+
     /// <summary>For a command whose id may be in a partition that does not respond.</summary>
     public static DaybookException IdUnchecked(Exception why) => why is DaybookException { Code: ErrorCode.Closed } closed ? closed : new(
         why is DaybookException { Code: ErrorCode.NotOwner or ErrorCode.Overloaded } known ? known.Code : ErrorCode.Unavailable,

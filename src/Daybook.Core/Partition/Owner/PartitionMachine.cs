@@ -21,6 +21,7 @@ internal sealed class PartitionMachine
     private readonly Participant _participant;
     private readonly Maintenance _maintenance;
     private readonly HeadKeeper _heads;
+    private readonly ClaimKeeper _claims;
     private TimeSpan? _checkedAt;
 
     public PartitionMachine(PartitionContext context)
@@ -35,6 +36,7 @@ internal sealed class PartitionMachine
         _participant = new Participant(context, _branches, _decider, recorder);
         _maintenance = new Maintenance(context);
         _heads = new HeadKeeper(context);
+        _claims = new ClaimKeeper(context, recorder);
     }
 
     /// <inheritdoc cref="Participant.InDoubtSince"/>
@@ -69,6 +71,7 @@ internal sealed class PartitionMachine
     public void BeginTurn(long utcTicks, TimeSpan clock, PartitionOutput output)
     {
         (_outbox.Output, _context.Now) = (output, utcTicks);
+        _context.Guard?.Clock = clock;
         if (!NeedsTicks)
             _checkedAt = null;
         if (clock - (_checkedAt ??= clock) < _context.Limits.ResendAfter)
@@ -190,6 +193,7 @@ internal sealed class PartitionMachine
             case UnindexedRequest request: _context.History.Plan(request); break;
             case OutcomeRequest request: _context.History.Find(request); break;
             case LocateRequest request: _context.History.Find(request); break;
+            case ClaimRequest request: _claims.Take(request); break;
             case ResolutionRequest request: Find(request); break;
             case SnapshotRequest snapshot when _context.Gate.Hides(snapshot.Stream.Value): Refuse(snapshot); break;
             case SnapshotRequest snapshot: _requests.Begin(snapshot, _context.HeadOf(snapshot.Stream)); break;

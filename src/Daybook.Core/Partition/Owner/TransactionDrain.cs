@@ -15,8 +15,8 @@ internal sealed class TransactionDrain(PartitionServices services)
 
     public bool HasBegun => _drained is not null;
 
-    /// <summary>Whether the drain has begun, and an input could start another transaction.</summary>
-    public bool Refuses(PartitionInput input) => HasBegun && input is WriteRequest or MomentRequest or LockMessage;
+    /// <summary>Whether the drain has begun, and an input could start another transaction or write a claim.</summary>
+    public bool Refuses(PartitionInput input) => HasBegun && input is WriteRequest or MomentRequest or LockMessage or ClaimRequest;
 
     /// <summary>Called at the end of each turn, after its messages were sent.</summary>
     public void EndTurn(PartitionMachine machine)

@@ -37,6 +37,11 @@ internal sealed class ClusterSurvey(IdDirectory directory, RemotePartitions remo
         return result.Task;
     }
 
+    /// <summary>Whether the owners of all partitions claim their ids.</summary>
+    /// <inheritdoc cref="AskAsync" path="/exception"/>
+    public async Task<bool> AllClaimAsync(CancellationToken cancellationToken) =>
+        (await SurveyAsync([], cancellationToken).ConfigureAwait(false)).IsClaiming;
+
     private async Task RunAsync()
     {
         await scheduler.YieldUntilIdleAsync().ConfigureAwait(false);
@@ -44,7 +49,8 @@ internal sealed class ClusterSurvey(IdDirectory directory, RemotePartitions remo
         {
             try
             {
-                var hits = await SurveyAsync([.. round.Select(each => each.Query)]).ConfigureAwait(false);
+                var survey = await SurveyAsync([.. round.Select(each => each.Query)], CancellationToken.None).ConfigureAwait(false);
+                var hits = survey.Hits.ToLookup(hit => hit.Query, hit => hit.Partition);
                 for (var i = 0; i < round.Count; i++)
                     round[i].Result.TrySetResult(hits.Contains(i) ? [.. hits[i].Distinct().Order()] : []);
             }
@@ -66,25 +72,29 @@ internal sealed class ClusterSurvey(IdDirectory directory, RemotePartitions remo
         }
     }
 
-    private async Task<ILookup<int, PartitionId>> SurveyAsync(IdQuery[] queries)
+    /// <summary>Joins the responses of all processes that own partitions.</summary>
+    private async Task<IdSurvey> SurveyAsync(IdQuery[] queries, CancellationToken cancellationToken)
     {
-        var (covered, hits) = directory.Survey(queries, revokes: false);
-        var (missing, contacts) = (directory.Map.All.Except(covered).ToHashSet(), new List<PartitionId>());
+        var own = directory.Survey(queries, revokes: false);
+        var missing = directory.Map.All.Except(own.Covered).ToHashSet();
+        var contacts = new List<PartitionId>();
+        var allClaim = own.IsClaiming;
         while (missing.Count > 0)
         {
             var asked = Array.FindAll(_contacts, missing.Contains) is [_, ..] known ? known : [.. missing.Take(MaxGuesses)];
             var surveys = await Task.WhenAll(
-                asked.Select(each => remote.QueryAsync(new IdSurveyRpc(each, queries), CancellationToken.None).AsTask()))
+                asked.Select(each => remote.QueryAsync(new IdSurveyRpc(each, queries, own.IsClaiming), cancellationToken).AsTask()))
                 .ConfigureAwait(false);
             foreach (var (partition, survey) in asked.Zip(surveys))
             {
                 if (missing.Contains(partition))
                     contacts.Add(partition);
                 missing.ExceptWith(survey.Covered);
-                hits.AddRange(survey.Hits);
+                own.Hits.AddRange(survey.Hits);
+                allClaim &= survey.IsClaiming;
             }
         }
         _contacts = [.. contacts];
-        return hits.ToLookup(hit => hit.Query, hit => hit.Partition);
+        return own with { IsClaiming = allClaim };
     }
 }

@@ -4,28 +4,48 @@ using Daybook.Scheduling;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Finds the command that another partition has recorded under an id: a survey names the partitions that may have it, and
-/// those are asked together.</summary>
+/// <summary>Finds the command that another partition has recorded under an id. The id's home or a survey names the partitions that may
+/// have it, and those are asked.</summary>
 /// <param name="directory">The ids of this process.</param>
-/// <param name="router">Its partitions.</param>
-/// <param name="remote">Those of other processes; null for a book with one owner.</param>
-/// <param name="services">The scheduler, the clock and the timeout.</param>
-internal sealed class IdSearch(IdDirectory directory, PartitionRouter router, RemotePartitions? remote, PartitionServices services)
+/// <param name="peers">Asks single partitions.</param>
+/// <param name="cluster">Surveys the other processes; null for a book with one owner.</param>
+/// <param name="services">The scheduler, the clock and the model.</param>
+internal sealed class IdSearch(IdDirectory directory, IIdPeers peers, ClusterSurvey? cluster, PartitionServices services)
 {
     private static readonly Backoff s_contention = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2));
-
-    private readonly ClusterSurvey? _cluster = remote is null ? null : new(directory, remote, services.Scheduler);
 
     /// <inheritdoc cref="IdDirectory.SearchAsync"/>
     public async Task<FoundCommand?> RunAsync(IdClearance clearance)
     {
-        if (_cluster is not null && clearance.Revocations > 0)
+        if (cluster is not null && clearance.Revocations > 0)
             await LetRivalFinishAsync(clearance.Revocations).ConfigureAwait(false);
-        var (query, shard) = (clearance.Query, directory.ShardOf(clearance.Query.Id));
+        var query = clearance.Query;
+        var shard = directory.ShardOf(query.Id);
         using (shard.Enter())
             shard.Open(clearance);
-        var hits = _cluster is null ? SurveyHere(query) : await _cluster.AskAsync(query).ConfigureAwait(false);
+        if (directory.Period is { IsClaiming: true } period)
+        {
+            if (await ClaimAsync(clearance).ConfigureAwait(false) is { } found)
+                return found;
+            var hasOlderPlugin = !services.Models.Now.Edition.ClaimsIds;
+            if (!hasOlderPlugin && await period.CoversAsync(clearance.Cause).ConfigureAwait(false))
+                return null;
+        }
+        var hits = cluster is null ? SurveyHere(query) : await cluster.AskAsync(query).ConfigureAwait(false);
         return hits.Length == 0 ? null : await FindAsync(hits, query).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks the earlier claimants one by one. The first usually has the outcome, so a retry does not depend on the others.
+    /// </summary>
+    private async ValueTask<FoundCommand?> ClaimAsync(IdClearance clearance)
+    {
+        foreach (var claimant in await peers.ClaimAsync(clearance).ConfigureAwait(false))
+        {
+            if (claimant.Partition != clearance.Query.Asker
+                && await peers.RevokeAndFindAsync(claimant, clearance.Query).ConfigureAwait(false) is { } found)
+                return found;
+        }
+        return null;
     }
 
     /// <summary>Two attempts in different processes would otherwise keep revoking each other's clearance.</summary>
@@ -35,27 +55,12 @@ internal sealed class IdSearch(IdDirectory directory, PartitionRouter router, Re
     /// <summary>The ids of a partition that is not taken over yet are unknown, so it is asked too.</summary>
     private PartitionId[] SurveyHere(IdQuery query)
     {
+        var map = directory.Map;
         var survey = directory.Survey([query], revokes: false);
-        var unknown = survey.Covered.Count == router.Map.Count ? [] : router.Map.All.Except(survey.Covered.Append(query.Asker));
+        var unknown = survey.Covered.Count == map.Count ? [] : map.All.Except(survey.Covered.Append(query.Asker));
         return [.. survey.Hits.Select(hit => hit.Partition).Order().Union(unknown)];
     }
 
     private ValueTask<FoundCommand?> FindAsync(PartitionId[] partitions, IdQuery query) =>
-        services.IdLookups.FirstAsync(partitions, partition => FindAsync(new RecordedCommandRpc(partition, query.Id, query.CausedAt)));
-
-    private async ValueTask<FoundCommand?> FindAsync(RecordedCommandRpc request)
-    {
-        try
-        {
-            if (remote is null || router.Owns(request.Partition))
-                return await request.FindAsync(router).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NotOwner)
-        {
-            await router.ArrivedAsync(request.Partition, services.Limits.RequestTimeout).ConfigureAwait(false);
-        }
-        return remote is null
-            ? await request.FindAsync(router).ConfigureAwait(false)
-            : await remote.QueryAsync(request, CancellationToken.None).ConfigureAwait(false);
-    }
+        services.IdLookups.FirstAsync(partitions, partition => peers.FindAsync(partition, query));
 }

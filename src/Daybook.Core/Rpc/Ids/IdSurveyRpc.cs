@@ -5,18 +5,22 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>Asks the process that owns a partition which of all its partitions may have some command ids. It responds from memory.
 /// Level 0.5.0.</summary>
-internal sealed class IdSurveyRpc(PartitionId partition, IdQuery[] queries) : RpcRequest<IdSurvey>(RpcKind.IdSurvey, partition)
+/// <param name="partition">One partition of the process.</param>
+/// <param name="queries">The ids.</param>
+/// <param name="isClaiming">Whether the sender also claims its ids. The response then says whether the receiver does. Level 0.6.0.</param>
+internal sealed class IdSurveyRpc(PartitionId partition, IdQuery[] queries, bool isClaiming = false)
+    : RpcRequest<IdSurvey>(isClaiming ? RpcKind.ClaimingSurvey : RpcKind.IdSurvey, partition)
 {
     private const int LeastQueryBytes = 18;
 
     public override bool Writes => false;
 
-    public static IdSurveyRpc Read(ref RecordDecoder decoder)
+    public static IdSurveyRpc Read(ref RecordDecoder decoder, bool isClaiming)
     {
         var (partition, queries) = (new PartitionId(decoder.ReadCount()), new IdQuery[decoder.ReadCountOf(LeastQueryBytes)]);
         for (var i = 0; i < queries.Length; i++)
-            queries[i] = new IdQuery(new CommandId(decoder.ReadGuid()), decoder.ReadVarint(), new PartitionId(decoder.ReadCount()));
-        return new IdSurveyRpc(partition, queries);
+            queries[i] = IdQuery.Read(ref decoder);
+        return new IdSurveyRpc(partition, queries, isClaiming);
     }
 
     public override void Write(RecordEncoder encoder)
@@ -24,16 +28,14 @@ internal sealed class IdSurveyRpc(PartitionId partition, IdQuery[] queries) : Rp
         base.Write(encoder);
         encoder.WriteVarint(queries.Length);
         foreach (var query in queries)
-        {
-            encoder.WriteGuid(query.Id.Value);
-            encoder.WriteVarint(query.CausedAt);
-            encoder.WriteVarint(query.Asker.Value);
-        }
+            query.Write(encoder);
     }
 
     public override ValueTask<IdSurvey> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         _ = owner.Router.OwnerOf(Partition); // throws with the reason if there is none
+        if (!isClaiming)
+            owner.Router.Ids?.Period?.Doubt(); // first, so that each clearance either is revoked or sees the doubt
         return owner.Router.Ids?.Survey(queries, revokes: true) is { } survey && survey.Covered.Contains(Partition)
             ? new(survey)
             : throw PartitionErrors.Unsure(Partition);
@@ -46,7 +48,7 @@ internal sealed class IdSurveyRpc(PartitionId partition, IdQuery[] queries) : Rp
             survey.Covered.Add(new PartitionId(decoder.ReadCount()));
         for (var left = decoder.ReadCountOf(2); left > 0; left--)
             survey.Hits.Add((decoder.ReadCount(), new PartitionId(decoder.ReadCount())));
-        return survey;
+        return isClaiming ? survey with { IsClaiming = decoder.ReadByte() != 0 } : survey;
     }
 
     protected override void WriteResponse(RecordEncoder encoder, IdSurvey response)
@@ -60,5 +62,7 @@ internal sealed class IdSurveyRpc(PartitionId partition, IdQuery[] queries) : Rp
             encoder.WriteVarint(query);
             encoder.WriteVarint(holder.Value);
         }
+        if (isClaiming)
+            encoder.WriteByte(response.IsClaiming ? (byte)1 : (byte)0);
     }
 }

@@ -6,7 +6,7 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>Asks a partition for the outcome and the header that it has recorded under a command id. Level 0.5.0.</summary>
 internal sealed class RecordedCommandRpc(PartitionId partition, CommandId id, long causedAt)
-    : RpcRequest<FoundCommand?>(RpcKind.RecordedCommand, partition)
+    : IdRpc<FoundCommand?>(RpcKind.RecordedCommand, partition)
 {
     public override bool Writes => false;
 
@@ -20,23 +20,25 @@ internal sealed class RecordedCommandRpc(PartitionId partition, CommandId id, lo
         encoder.WriteVarint(causedAt);
     }
 
-    /// <summary>A command in flight waits for it, so it bypasses the admission limit and any pause of new requests.</summary>
-    public async ValueTask<FoundCommand?> FindAsync(PartitionRouter router)
+    public static async ValueTask<FoundCommand?> FindAsync(PartitionOwner owner, CommandId id, long causedAt)
     {
-        var (owner, locating) = (router.OwnerOf(Partition), new LocateRequest(id));
+        var locating = new LocateRequest(id);
         owner.Post(locating);
         return await owner.Reads.FindForRetryAsync(id, await locating.Task.ConfigureAwait(false), causedAt).ConfigureAwait(false);
     }
 
-    public override ValueTask<FoundCommand?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        FindAsync(owner.Router);
-
-    public override FoundCommand? ReadResponse(ref RecordDecoder decoder) =>
+    public static FoundCommand? ReadFound(ref RecordDecoder decoder, CommandId id) =>
         SentOutcome.Read(ref decoder, id) is { } outcome ? new FoundCommand(outcome, CommandHeader.Read(ref decoder)) : null;
 
-    protected override void WriteResponse(RecordEncoder encoder, FoundCommand? response)
+    public static void WriteFound(RecordEncoder encoder, FoundCommand? found)
     {
-        SentOutcome.Write(encoder, response?.Outcome);
-        response?.Header.Write(encoder);
+        SentOutcome.Write(encoder, found?.Outcome);
+        found?.Header.Write(encoder);
     }
+
+    public override ValueTask<FoundCommand?> RunAsync(PartitionRouter router) => FindAsync(router.OwnerOf(Partition), id, causedAt);
+
+    public override FoundCommand? ReadResponse(ref RecordDecoder decoder) => ReadFound(ref decoder, id);
+
+    protected override void WriteResponse(RecordEncoder encoder, FoundCommand? response) => WriteFound(encoder, response);
 }

@@ -188,7 +188,10 @@ internal sealed class PartitionServer(
         RpcKind.Naming => NamingRpc.Read(ref decoder),
         RpcKind.Introduction => IntroductionRpc.Read(ref decoder),
         RpcKind.History => HistoryRpc.Read(ref decoder),
-        RpcKind.IdSurvey => IdSurveyRpc.Read(ref decoder),
+        RpcKind.IdSurvey => IdSurveyRpc.Read(ref decoder, isClaiming: false),
+        RpcKind.ClaimingSurvey => IdSurveyRpc.Read(ref decoder, isClaiming: true),
+        RpcKind.Claim => ClaimRpc.Read(ref decoder),
+        RpcKind.Claimant => ClaimantRpc.Read(ref decoder),
         RpcKind.RecordedCommand => RecordedCommandRpc.Read(ref decoder),
         _ => OwnerQueries.Read(kind, ref decoder, model) ?? throw Damaged($"its kind is {(byte)kind}"),
     };

@@ -40,6 +40,9 @@ internal enum RpcKind : byte
     Heads = 39,
     AsOf = 41,
     DatedRecords = 42,
+    Claim = 44,
+    Claimant = 45,
+    ClaimingSurvey = 46,
     Query = 47,
 }
 
