@@ -21,6 +21,8 @@ internal sealed class AutomaticSwitches(PostgresDatabase database, ProjectionHos
     /// <summary>Why a switch of the last run needs an operator; null if none does.</summary>
     internal string? Obstacle { get; private set; }
 
+    private IBuildOwners Owners => host;
+
     /// <param name="connection">A connection with no open transaction.</param>
     /// <param name="builds">All builds of the schema.</param>
     /// <param name="projections">The versions that this node has.</param>
@@ -34,8 +36,9 @@ internal sealed class AutomaticSwitches(PostgresDatabase database, ProjectionHos
         foreach (var projection in projections.Where(each => byName[each.Name].Count() > 1))
         {
             var shown = byName[projection.Name].MaxBy(row => row.Shown)!;
-            var owned = (statuses ??= host.Status).FirstOrDefault(
-                s => s.Projection == projection && s is { Partition.Value: 0, IsStandIn: false, State: ProjectionState.Running })?.Epoch;
+            var first = (statuses ??= host.Status).FirstOrDefault(
+                s => s.Projection == projection && s is { Partition.Value: 0, IsStandIn: false, State: ProjectionState.Running });
+            Epoch? owned = first is null ? null : Owners.FirstEpoch ?? first.Epoch; // the status has the epoch of the build's lead
             if (owned is { } epoch && shown.Key.Projection == projection)
                 _shownIn[projection] = epoch;
             var returns = owned is not null && (!_shownIn.TryGetValue(projection, out var seen) || seen != owned);
@@ -85,9 +88,20 @@ internal sealed class AutomaticSwitches(PostgresDatabase database, ProjectionHos
         }
     }
 
-    /// <summary>Whether the shown build is of another version, and has a later claim. A stand-in claims below the owner's epoch.</summary>
-    private async Task<bool> OwnerRunsAsync(NpgsqlConnection connection, BuildKey shown, BuildKey build, CancellationToken token) =>
-        shown.Projection != build.Projection && await connection.ScalarAsync(
+    /// <summary>Whether the owner of partition 0 may still run the version that is shown. If another partition leads the projection, only
+    /// that owner can tell.</summary>
+    private async Task<bool> OwnerRunsAsync(NpgsqlConnection connection, BuildKey shown, BuildKey build, CancellationToken token)
+    {
+        if (shown.Projection == build.Projection)
+            return false;
+        return await Owners.HasMovedLeadAsync(build.Projection.Name, token).ConfigureAwait(false)
+            ? Owners.FirstEpoch is null
+            : await HasLaterClaimAsync(connection, shown, build, token).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether the shown build has a later claim. A stand-in claims below the owner's epoch.</summary>
+    private async Task<bool> HasLaterClaimAsync(NpgsqlConnection connection, BuildKey shown, BuildKey build, CancellationToken token) =>
+        await connection.ScalarAsync(
             $"""
             select s.epoch > b.epoch from {database.Schema}.checkpoints s join {database.Schema}.checkpoints b using (projection, partition)
             where projection = $1 and partition = 0 and s.version = $2 and s.build = $3 and b.version = $4 and b.build = $5

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Testing.Clusters;
@@ -12,9 +13,61 @@ public sealed class SiloWaitTests
     private static readonly CommandOptions s_waits = new() { WaitFor = ["chain"] };
 
     private int _requests;
+    private int _polls;
+
+    [Theory, InlineData(0), InlineData(5)]
+    public void Waiting_reply_makes_one_request_and_none_on_the_lead(int lead) =>
+        Assert.Equal(Commands / 3 * 2, CountRequests<ChainProjection>(lead));
+
+    /// <summary>It has neither read models nor the book's records, and reaches the owners through a silo that owns neither the lead nor
+    /// partition 0.</summary>
+    [Fact]
+    public void Client_finds_the_lead_with_its_first_wait() => Run<ChainProjection>(lead: 5, async (cluster, silos) =>
+    {
+        Assert.NotSame(OwnerOf(silos, 0), OwnerOf(silos, 5));
+        var gateway = silos.Except([OwnerOf(silos, 0), OwnerOf(silos, 5)]).Single();
+        var client = new ProjectionWaits(gateway.Client.Partitions, models: null, cluster.Time);
+        for (var i = 1; i <= 5; i++)
+        {
+            var accepted = Assert.IsType<Outcome.Accepted>(await gateway.SendAsync(new RingBoth(i, i + 1, i), cluster.NewId()));
+            _requests = 0;
+
+            await client.ForCommandAsync("chain", accepted, sinceRound: null, default);
+
+            Assert.Equal(i == 1 ? 2 : 1, _requests);
+            Assert.Equal(2 * i, (await gateway.ReadModel<Chain>().GetAsync(Chain.Key))!.Count);
+        }
+    });
 
     [Fact]
-    public void Waiting_reply_makes_one_request_and_none_on_the_lead() => Assert.Equal(Commands / 3 * 2, CountRequests<ChainProjection>());
+    public void Idle_silo_polls_the_lead_once_for_all_its_partitions() => Run<ChainProjection>(lead: 5, async (cluster, silos) =>
+    {
+        while (silos.SelectMany(Owned).Any(status => status.State != ProjectionState.Running))
+            await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
+        _polls = 0;
+
+        await Task.Delay(TimeSpan.FromSeconds(50), cluster.Time);
+
+        Assert.InRange(_polls, 2 * 9, 2 * 11);
+    });
+
+    [Fact]
+    public void Lead_reports_a_build_that_has_left_the_order_until_any_silo_accepts_that() => Run<ChainProjection>(
+        lead: 5, async (cluster, silos) =>
+        {
+            await cluster.SendAsync(new Ring(0, -1));
+            for (var bell = 1; bell < 12; bell++)
+                await cluster.SendAsync(new Ring(bell, bell));
+            while (!silos.SelectMany(Owned).Any(status => status.IsOutOfOrder))
+                await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
+            Assert.Equal(5, silos.SelectMany(Owned).Single(status => status.IsOutOfOrder).Partition.Value);
+
+            await silos.First(silo => silo != OwnerOf(silos, 5)).Projections.AcceptOrderAsync("chain");
+
+            Assert.DoesNotContain(silos.SelectMany(Owned), status => status.IsOutOfOrder);
+            var record = new IncompleteRecord(silos[0].Storage.Value!.Coordinator, default);
+            Assert.NotNull((await record.ReadAsync(new("chain", 1), default)).UnorderedBuild);
+        });
 
     [Fact]
     public void So_does_a_reply_that_waits_for_an_atomic_projection() => Assert.Equal(Commands / 3 * 2, CountRequests<Atomic>());
@@ -22,8 +75,10 @@ public sealed class SiloWaitTests
     [Fact]
     public void Reply_waits_on_each_partition_for_a_build_by_record() => Assert.True(CountRequests<ByRecord>() > Commands);
 
-    [Fact]
-    public void Build_of_the_edition_stops_on_all_silos_and_resumes_at_the_owner_of_its_event() => Run<Strict>(async (cluster, silos) =>
+    [Theory, InlineData(0), InlineData(5)]
+    public void Build_of_the_edition_stops_on_all_silos_and_resumes_at_the_owner_of_its_event(int lead) => Run<Strict>(lead, SkipAsync);
+
+    private static async Task SkipAsync(SimulatedCluster cluster, Book[] silos)
     {
         for (var bell = 0; bell < 6; bell++)
         {
@@ -41,18 +96,20 @@ public sealed class SiloWaitTests
             while (silos.SelectMany(Owned).Any(status => status.State != ProjectionState.Running))
                 await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
         }
-    });
+    }
+
+    private static Book OwnerOf(Book[] silos, int partition) => silos.Single(silo => silo.Engine.Router.Owns(new PartitionId(partition)));
 
     private static IEnumerable<ProjectionStatus> Owned(Book silo) =>
         silo.Projections.Status.Where(status => silo.Engine.Router.Owns(status.Partition));
 
     /// <summary>Each silo sends a third of the commands. The polls for statuses are not counted: they do not depend on replies.</summary>
-    private int CountRequests<TChain>()
+    private int CountRequests<TChain>(int lead = 0)
         where TChain : ChainProjection
     {
-        Run<TChain>(async (cluster, silos) =>
+        Run<TChain>(lead, async (cluster, silos) =>
         {
-            var model = silos.Single(silo => silo.Engine.Router.Owns(default)).ReadModel<Chain>();
+            var model = OwnerOf(silos, lead).ReadModel<Chain>();
             _requests = 0;
             for (var i = 1; i <= Commands; i++)
             {
@@ -64,15 +121,18 @@ public sealed class SiloWaitTests
         return _requests;
     }
 
-    private void Run<TChain>(Func<SimulatedCluster, Book[], Task> test)
+    private void Run<TChain>(int lead, Func<SimulatedCluster, Book[], Task> test)
         where TChain : ChainProjection
     {
         var settings = new ClusterSettings
         {
             IsSpread = true, HasLinks = true, KeepsOptions = true, LosesMessages = false, FaultEvery = Timeout.InfiniteTimeSpan,
+            WatchRecords = new LeadRecords { Entries = LeadRecords.Entry("chain", lead) }.Wrap,
             TamperWithFrame = frame =>
             {
-                _requests += LetterFrame.Read(frame).Letters.Count(IsForWait);
+                var letters = LetterFrame.Read(frame).Letters;
+                _requests += letters.Count(IsForWait);
+                _polls += letters.Count(letter => KindOf(letter) is RpcKind.OrderedBuild or RpcKind.BuildStatuses);
                 return frame;
             },
         };
@@ -85,12 +145,15 @@ public sealed class SiloWaitTests
         }, settings);
     }
 
+    private static RpcKind? KindOf(Letter letter) =>
+        letter is { Kind: LetterKind.Request, Bytes: [RpcFrame.Format, ..] and { Length: > KindAt } bytes } ? (RpcKind)bytes[KindAt] : null;
+
     private static bool IsForWait(Letter letter)
     {
-        if (letter is not { Kind: LetterKind.Request, Bytes: [RpcFrame.Format, ..] and { Length: > KindAt } bytes })
+        if (KindOf(letter) is not { } found)
             return false;
-        var decoder = new Core.Common.RecordDecoder(bytes.AsSpan(KindAt + 1));
-        return (RpcKind)bytes[KindAt] switch
+        var decoder = new Core.Common.RecordDecoder(letter.Bytes.AsSpan(KindAt + 1));
+        return found switch
         {
             RpcKind.OrderedBuild => OrderedBuildRpc.Read(ref decoder).Waits,
             var kind => kind is RpcKind.Transaction or RpcKind.Resolution or RpcKind.Projected or RpcKind.Atomic or RpcKind.Range,

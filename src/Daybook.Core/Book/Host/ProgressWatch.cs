@@ -99,7 +99,7 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
 
     /// <summary>Whether the owner of a partition runs a projection. One owner runs an atomic projection for all partitions.</summary>
     public static bool RunsOn(Book book, ProjectionId projection, PartitionId partition) =>
-        partition == OrderedSource.Lead || !book.Running.IsAtomic(projection.Name);
+        partition == OrderedSource.First || !book.Running.IsAtomic(projection.Name);
 
     /// <summary>Stuck jobs that are not critical, what the checks of keys and unique values have found, and the read models that are
     /// being built next to another release. The book still works, but an operator should look.</summary>

@@ -19,6 +19,7 @@ internal sealed class BookEngine
     private readonly BookAgreement _agreement;
     private readonly MessageCodec _codec;
     private readonly OrderedSource _atomic;
+    private readonly ProjectionLeads _leads;
 
     /// <param name="plan">What the book is started with.</param>
     /// <param name="open">One attempt to open its stores.</param>
@@ -31,6 +32,7 @@ internal sealed class BookEngine
             new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
         _agreement = new BookAgreement(plan.Agree, Storage);
         Level = new CurrentLevel(Storage, scheduler);
+        _leads = new ProjectionLeads(Storage, Level, options.Partitions, isSpread: Network is { HasOneOwner: false }, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
         Progress = Parts.Own(new BookProgress(Storage, plan.Jobs, plan.Logger)
         {
@@ -117,6 +119,7 @@ internal sealed class BookEngine
     private ReadModelSite Site => new(() => Plan.Options.Partitions, IsSpread: Network is { HasOneOwner: false })
     {
         Level = () => Storage.Value is null ? null : Level.Value,
+        Leads = _leads,
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
         WaitAtOwner = (projection, position, token) => Client!.Partitions.ProjectedAsync(projection, position, token),
     };

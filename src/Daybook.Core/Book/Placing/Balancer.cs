@@ -6,8 +6,8 @@ namespace Daybook;
 /// </summary>
 internal sealed class Balancer
 {
-    /// <summary>Builds count as a quarter of an equal share. With more, a lead's successor could not shed the difference within the limit
-    /// on moves.</summary>
+    /// <summary>A build counts as a quarter of an equal share. With more, a lead's successor could not shed the difference within the
+    /// limit on moves.</summary>
     private const int BuildsPerShare = 4;
 
     /// <summary>For this many moves that are needed, one more may relieve a silo that runs builds.</summary>
@@ -22,8 +22,9 @@ internal sealed class Balancer
     private readonly Silo[] _silos;
     private readonly Silo?[] _places;
     private readonly int[] _leads;
+    private readonly Dictionary<int, int> _builds; // by partition
 
-    // The loads of a partition and of builds, in units that make both whole numbers.
+    // The loads of a partition and of a build, in units that make both whole numbers.
     private readonly long _partitionLoad;
     private readonly long _buildLoad;
 
@@ -33,13 +34,17 @@ internal sealed class Balancer
         _silos = [.. addresses.Select((address, index) => new Silo(address, index))];
         _places = new Silo?[last.Places.Length];
         _leads = leads;
+        _builds = leads.CountBy(partition => partition).ToDictionary();
         _partitionLoad = BuildsPerShare * _silos.Length;
         _buildLoad = _places.Length;
         Keep(moved);
+        PlaceLeads();
         PlaceOrphans();
     }
 
     private int Moves => _places.Where((silo, partition) => silo!.Address != _last.AddressOf(partition)).Count();
+
+    private IEnumerable<int> Orphans => Enumerable.Range(0, _places.Length).Where(partition => _places[partition] is null);
 
     private Assignment Result =>
         new(Array.ConvertAll(_silos, silo => silo.Address), _leads, Array.ConvertAll(_places, silo => silo!.Index));
@@ -52,7 +57,7 @@ internal sealed class Balancer
         Assignment last, IEnumerable<string> addresses, IReadOnlyDictionary<int, string> moved, IEnumerable<int> leads)
     {
         string[] silos = [.. addresses.Distinct().Order(StringComparer.Ordinal)];
-        int[] sorted = [.. leads.Distinct().Order()];
+        int[] sorted = [.. leads.Order()];
         var even = new Balancer(last, silos, moved, sorted);
         even.Level(AnyGap, limit: int.MaxValue);
         if (even.Moves == 0 || !last.Leads.SequenceEqual(sorted))
@@ -79,11 +84,26 @@ internal sealed class Balancer
         }
     }
 
-    /// <summary>Leads go first, so that the other partitions can make up for their load.</summary>
+    /// <summary>Leads go first, so that the other partitions can make up for their load. One moves only if that makes the builds more
+    /// even, because they start again.</summary>
+    private void PlaceLeads()
+    {
+        foreach (var partition in Orphans.Where(_builds.ContainsKey).OrderByDescending(BuildsOf))
+            Put(partition, _silos.MinBy(silo => (silo.Builds, silo.Load, silo.Count, silo.WeightOf(partition)))!, mayMove: true);
+        while (true)
+        {
+            var taker = _silos.MinBy(silo => (silo.Builds, silo.Load, silo.Count))!;
+            if (_silos.Where(silo => Spare(silo, taker).Any()).MaxBy(silo => (silo.Builds, silo.Load)) is not { } giver)
+                return;
+            Move(Spare(giver, taker).MinBy(taker.WeightOf), giver, taker);
+        }
+
+        IEnumerable<int> Spare(Silo giver, Silo taker) => giver.Leads.Where(lead => BuildsOf(lead) < giver.Builds - taker.Builds);
+    }
+
     private void PlaceOrphans()
     {
-        var orphans = Enumerable.Range(0, _places.Length).Where(partition => _places[partition] is null).OrderByDescending(_leads.Contains);
-        foreach (var partition in orphans)
+        foreach (var partition in Orphans)
             Put(partition, _silos.MinBy(silo => (silo.Load, silo.Count, silo.WeightOf(partition)))!, mayMove: true);
     }
 
@@ -98,23 +118,33 @@ internal sealed class Balancer
             var giver = _silos.Where(silo => silo.Movable.Count > 0 && silo.Count - taker.Count >= leastGap).MaxBy(silo => silo.Load);
             if (giver is null || giver.Load - taker.Load <= _partitionLoad)
                 return;
-            var partition = giver.Movable.MinBy(taker.WeightOf);
-            giver.Movable.Remove(partition);
-            giver.Count--;
-            giver.Load -= _partitionLoad;
-            Put(partition, taker, mayMove: true);
+            Move(giver.Movable.MinBy(taker.WeightOf), giver, taker);
         }
     }
 
-    /// <summary>A lead never moves for balance, because all its builds would start again.</summary>
+    private int BuildsOf(int partition) => _builds.GetValueOrDefault(partition);
+
+    private long LoadOf(int partition) => _partitionLoad + (BuildsOf(partition) * _buildLoad);
+
+    private List<int> ListOf(int partition, Silo silo) => BuildsOf(partition) > 0 ? silo.Leads : silo.Movable;
+
+    private void Move(int partition, Silo giver, Silo taker)
+    {
+        ListOf(partition, giver).Remove(partition);
+        giver.Count--;
+        giver.Builds -= BuildsOf(partition);
+        giver.Load -= LoadOf(partition);
+        Put(partition, taker, mayMove: true);
+    }
+
     private void Put(int partition, Silo silo, bool mayMove)
     {
-        var isLead = _leads.Contains(partition);
         _places[partition] = silo;
         silo.Count++;
-        silo.Load += _partitionLoad + (isLead ? _buildLoad : 0);
-        if (mayMove && !isLead)
-            silo.Movable.Add(partition);
+        silo.Builds += BuildsOf(partition);
+        silo.Load += LoadOf(partition);
+        if (mayMove)
+            ListOf(partition, silo).Add(partition);
     }
 
     private sealed class Silo(string address, int index)
@@ -129,7 +159,13 @@ internal sealed class Balancer
 
         public long Load { get; set; }
 
+        public int Builds { get; set; }
+
+        /// <summary>The partitions that may move to even out the load.</summary>
         public List<int> Movable { get; } = [];
+
+        /// <summary>Those that may move to even out the builds.</summary>
+        public List<int> Leads { get; } = [];
 
         /// <summary>Breaks ties, so that views that differ in one silo still agree on most partitions.</summary>
         public ulong WeightOf(int partition) => HashMix.Mix(HashMix.Chain(_hash, (ulong)partition));

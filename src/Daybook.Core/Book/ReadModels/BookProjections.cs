@@ -82,14 +82,16 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public bool IsAtomic(string projection) => SetOf(projection).Host?.Atomic.Contains(projection) == true;
 
+    public PartitionId LeadOf(string projection) => Models.Plan.Site.Leads?.Find(projection)?.Partition ?? OrderedSource.First;
+
     public async ValueTask SendAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken) =>
-        await Owners.QueryAsync(new AtomicRpc(OrderedSource.Lead, command, projection, position), cancellationToken).ConfigureAwait(false);
+        await Owners.QueryAsync(new AtomicRpc(OrderedSource.First, command, projection, position), cancellationToken).ConfigureAwait(false);
 
     public ValueTask CarryOutAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken) =>
         closing.EndsAsync(
             async token =>
             {
-                var host = await SetOf(projection).OpenedAsync(OrderedSource.Lead, token).ConfigureAwait(false);
+                var host = await SetOf(projection).OpenedAsync(OrderedSource.First, token).ConfigureAwait(false);
                 if (command == RunnerCommand.Wait)
                     await host.WaitForAsync(projection, position, token).ConfigureAwait(false);
                 else if (command == RunnerCommand.Settle)
@@ -97,7 +99,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
                 else if (command == RunnerCommand.Accept)
                     await host.AcceptIncompleteAsync(projection, position.Partition, token).ConfigureAwait(false);
                 else if (command == RunnerCommand.AcceptOrder)
-                    await host.AcceptOrderAsync(projection, token).ConfigureAwait(false);
+                    await AcceptOrderAtLeadAsync(host, projection, position.Partition, token).ConfigureAwait(false);
                 else if (command == RunnerCommand.Skip)
                     host.Skip(projection, position);
                 else
@@ -240,6 +242,17 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     {
         foreach (var added in _sets.Remove(own))
             await RemoveAsync(added).ConfigureAwait(false);
+    }
+
+    /// <summary>Callers address the first partition, whose owner passes the request on to the lead.</summary>
+    private async ValueTask AcceptOrderAtLeadAsync(ProjectionHost host, string projection, PartitionId addressed, CancellationToken token)
+    {
+        var lead = host.LeadOf(projection);
+        if (addressed != OrderedSource.First || lead == addressed)
+            await host.AcceptOrderAsync(projection, token).ConfigureAwait(false);
+        else
+            await Owners.QueryAsync(new AtomicRpc(lead, RunnerCommand.AcceptOrder, projection, new(lead, default)), token)
+                .ConfigureAwait(false);
     }
 
     private ProjectionSet SetOf(string projection) =>

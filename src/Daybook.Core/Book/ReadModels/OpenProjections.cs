@@ -124,6 +124,7 @@ internal sealed record OpenProjections(
                 logging.CreateLogger<ProjectionHost>(), plan.Scheduler));
             var context = host.Context;
             context.Audiences = audiences;
+            context.Leads = plan.Site.Leads;
             context.Watch = SinkWatch.Of(sink);
             context.Jobs = plan.Jobs ?? context.Jobs;
             context.Memory = plan.Memory ?? context.Memory;

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using Daybook.Coordination;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 
@@ -11,12 +9,7 @@ namespace Daybook;
 /// <param name="time">The clock.</param>
 internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? models, TimeProvider time)
 {
-    private const int MostDeclined = 1024;
-
-    private static readonly TimeSpan s_askAgain = TimeSpan.FromSeconds(5);
-
-    // When the lead last declined to wait for a whole command, by projection.
-    private readonly ConcurrentDictionary<string, long> _declined = new();
+    private readonly LeadWaits _leads = new(partitions, models, time);
 
     public async Task ForPositionAsync(string projection, Position position, CancellationToken cancellationToken)
     {
@@ -92,7 +85,7 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
         try
         {
             if (opened?.Gates.GetValueOrDefault(projection) is not { } gate)
-                return await TryAskLeadAsync(new(projection, BuildCall.Current), outcome, token).ConfigureAwait(false);
+                return await _leads.TryAsync(new(projection, BuildCall.Current), outcome, token).ConfigureAwait(false);
             var survey = gate.IsShared ? await gate.Sampler!.RecentAsync(StoredWait.Recent, token).ConfigureAwait(false) : null;
             if (survey is { IsBorrowing: true })
                 return false;
@@ -100,41 +93,13 @@ internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? m
                 return true;
             var isDeploying = survey is { HasRival: true } or { IsAnnounced: false }
                 || models!.Plan.Site.Vacancies?.Has(projection) == true;
-            return !isDeploying && !opened.Host.Owns(OrderedSource.Lead) && opened.Host.MayRunByCommand(projection)
-                && await TryAskLeadAsync(gate.Projection, outcome, token).ConfigureAwait(false);
+            return !isDeploying && !opened.Host.Owns(opened.Host.LeadOf(projection)) && opened.Host.MayRunByCommand(projection)
+                && await _leads.TryAsync(gate.Projection, outcome, token).ConfigureAwait(false);
         }
         catch (DaybookException)
         {
             return false;
         }
-    }
-
-    /// <summary>After the lead has declined, only one wait in a while asks it again. The others do not depend on its partition.</summary>
-    private async ValueTask<bool> TryAskLeadAsync(ProjectionId projection, Position outcome, CancellationToken token)
-    {
-        if (models?.Plan.Site.Level() is { } level && level < BookLevels.V05)
-            return false;
-        var name = projection.Name;
-        var hasDeclined = _declined.TryGetValue(name, out var last);
-        if (hasDeclined && (time.GetElapsedTime(last) < s_askAgain || !_declined.TryUpdate(name, time.GetTimestamp(), last)))
-            return false;
-        var call = new BuildCall(projection, BuildCall.Current, RunnerCommand.Wait, outcome);
-        try
-        {
-            if (await partitions.QueryAsync(new OrderedBuildRpc(OrderedSource.Lead, call), token).ConfigureAwait(false) is not null)
-            {
-                if (hasDeclined)
-                    _declined.TryRemove(name, out _);
-                return true;
-            }
-        }
-        catch (DaybookException e) when (!e.IsTransient)
-        {
-            // The lead may run a release without this request.
-        }
-        if (_declined.Count < MostDeclined) // the names come from callers
-            _declined[name] = time.GetTimestamp();
-        return false;
     }
 
     /// <summary>An owner that reads its own version first waits at its runner, where a round may have confirmed the record.</summary>

@@ -33,21 +33,31 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
             .ToLookup(checkpoint => checkpoint.Projection.Name);
         var surveys = projections.ToDictionary(each => each.Name, each => new VersionSurvey(each, stored[each.Name]));
         foreach (var (name, survey) in surveys)
-        {
-            // All checkpoints of an ordered build have the epoch of the lead partition, which says nothing about the other owners.
-            if (opened.Host.OrderOf(name) is { IsOrdered: false } order && context.Source.IsSequenced
-                && away.Exists(each => survey.OwnOn(each) is not null && !survey.IsClaimedBy(each, ManifestOf(each).Now.Epoch)))
-                await order.ReadAsync(context.Source.Count, cancellationToken).ConfigureAwait(false);
-        }
+            await LearnOrderAsync(name, survey, away, cancellationToken).ConfigureAwait(false);
         var unclaimed = (from name in surveys.Keys
                          from partition in away
-                         where partition == OrderedSource.Lead || !opened.Host.HasOneRunner(name)
-                         where !surveys[name].IsClaimedBy(partition, ManifestOf(partition).Now.Epoch)
+                         where partition == opened.Host.LeadOf(name) || !opened.Host.HasOneRunner(name)
+                         where !surveys[name].IsClaimedBy(partition, opened.Host.ClaimOf(name, partition, EpochOf(partition)))
                          select (Name: name, Partition: partition)).ToList();
         var before = _epochs;
         _epochs = surveys.Values.Sum(survey => survey.Claims) + _manifests.Values.Sum(manifest => manifest.Now.Epoch.Value);
-        var vacant = unclaimed.Where(v => Vacancies.IsVacant(v.Name, v.Partition, new(ManifestOf(v.Partition).Now), surveys[v.Name]));
+        var vacant = unclaimed.Where(
+            v => Vacancies.IsVacant(opened.Host, v.Name, v.Partition, new(ManifestOf(v.Partition).Now), surveys[v.Name]));
         return new(await MeasureAsync(vacant, cancellationToken).ConfigureAwait(false), surveys, unclaimed.Count > 0 || _epochs != before);
+    }
+
+    /// <summary>All checkpoints of an ordered build have the epoch of its lead, which says nothing about the other owners. A process
+    /// without a runner learns of the order and the lead here.</summary>
+    private async ValueTask LearnOrderAsync(string name, VersionSurvey survey, List<PartitionId> away, CancellationToken cancellationToken)
+    {
+        if (opened.Host.OrderOf(name) is not { } order || !context.Source.IsSequenced)
+            return;
+        if (!order.IsOrdered && away.Exists(each => survey.OwnOn(each) is { } own && own.Epoch != EpochOf(each)))
+            await order.ReadAsync(context.Source.Count, cancellationToken).ConfigureAwait(false);
+        var first = OrderedSource.First;
+        var isClaimedByOther = away.Contains(first) && survey.OwnOn(first)?.Epoch != EpochOf(first);
+        if (order is { IsOrdered: true, Lead: null } || (order.Lead is { IsStored: false } && isClaimedByOther))
+            await order.ResolveLeadAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<List<Vacancy>> MeasureAsync(
@@ -66,6 +76,8 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
         }
         return found;
     }
+
+    private Epoch EpochOf(PartitionId partition) => ManifestOf(partition).Now.Epoch;
 
     private FollowedManifest ManifestOf(PartitionId partition) => _manifests.TryGetValue(partition, out var known)
         ? known

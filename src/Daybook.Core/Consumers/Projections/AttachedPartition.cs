@@ -29,7 +29,7 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     internal async ValueTask RunAsync(IReadOnlyCollection<ProjectionBuild> wanted, Func<Random> random)
     {
         var before = _builds;
-        var after = wanted.Where(w => !w.IsAtomic || Partition == OrderedSource.Lead).Select(
+        var after = wanted.Where(w => !w.IsAtomic || Partition == OrderedSource.First).Select(
             w => before.FirstOrDefault(b => b.IsOf(w))?.As(w)
                 ?? new AttachedBuild(w, JobOf(w, random())) { Replaces = before.Any(b => b.IsReplacedBy(w)) });
         _builds = [.. after];
@@ -54,13 +54,14 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
         var report = ReportOf(build);
         return new(build, HandleOf(build.Writer), new RunnerSite(feed, Source, context, SetupOf, Alone)) { Order = report };
 
-        RunnerSetup SetupOf(ProjectionBuild run, bool readsAll, Func<CancellationToken, ValueTask> beforeClaim)
+        RunnerSetup SetupOf(ProjectionBuild run, BuildLead? lead, Func<CancellationToken, ValueTask> beforeClaim)
         {
             var isWatched = run.Feed is null && run.Writer is not SideEffect;
             return new(run, Partition, context, random)
             {
-                Guard = isWatched ? GuardOf(run.Writer, readsAll ? Source!.Partitions : [Partition]) : null,
-                Completeness = isWatched ? CompletenessOf(run.Writer) : null,
+                Lead = lead,
+                Guard = isWatched ? GuardOf(run.Writer, lead is null ? [Partition] : Source!.Partitions) : null,
+                Completeness = isWatched ? CompletenessOf(run.Writer, lead is null ? Incomplete : Incomplete?.OfWholeBuilds) : null,
                 Order = report,
                 BeforeClaim = beforeClaim,
             };
@@ -70,7 +71,7 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     private OrderReport? ReportOf(ProjectionBuild build) =>
         build.Feed is null && Source is not null && Incomplete is not null
         && EventAudience.In(context, build.Writer.Projection.Name) is { Order: { } rule, Mirror: null } && build.Writer is not SideEffect
-            ? new(rule, build.Writer, Source, Incomplete)
+            ? new(rule, build.Writer, Source, Incomplete.OfWholeBuilds, HandleOf(build.Writer))
             : null;
 
     private BatchSource Alone(RunnerSetup setup) => setup.Writer is SideEffect effect
@@ -85,8 +86,8 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
             }
             : null;
 
-    private Completeness? CompletenessOf(IProjectionWriter writer) =>
-        Incomplete is { } record && feed is PartitionFeed owned
+    private Completeness? CompletenessOf(IProjectionWriter writer, IncompleteRecord? record) =>
+        record is not null && feed is PartitionFeed owned
         && EventAudience.In(context, writer.Projection.Name) is { GetsNamedOnly: false } audience
             ? new(record, writer, owned, context.Logger) { IsMirror = audience.Mirror is not null }
             : null;

@@ -34,6 +34,10 @@ public sealed partial class ProjectionHost
     /// <summary>Whether one runner is known to apply all partitions of a projection's current build.</summary>
     internal bool HasOneRunner(string projection) => Atomic.Contains(projection) || OrderOf(projection) is { IsOrdered: true };
 
+    /// <summary>The epoch with which an owner of a partition claims a projection's current build.</summary>
+    internal Epoch ClaimOf(string projection, PartitionId partition, Epoch owner) =>
+        OrderOf(projection)?.Lead is { } lead && lead.Partition == partition ? lead.ClaimOf(owner) : owner;
+
     /// <inheritdoc cref="HostedBuilds.CurrentOf"/>
     internal IProjectionWriter? CurrentOf(string projection) => _builds.CurrentOf(projection);
 
@@ -59,7 +63,7 @@ public sealed partial class ProjectionHost
     /// <summary>The rows of <see cref="Status"/> for one projection and partition.</summary>
     internal IEnumerable<ProjectionStatus> StatusOf(ProjectionId projection, PartitionId partition)
     {
-        var runsOn = Atomic.Contains(projection.Name) ? OrderedSource.Lead : partition;
+        var runsOn = Atomic.Contains(projection.Name) ? OrderedSource.First : partition;
         var builds = StandIns.Find(projection.Name, runsOn) ?? _attached.GetValueOrDefault(runsOn)?.Builds ?? [];
         return builds.Where(b => b.Projection == projection).SelectMany(b => b.Statuses).Where(status => status.Partition == partition)
             .OrderBy(status => status.Build);
@@ -104,7 +108,7 @@ public sealed partial class ProjectionHost
 
     /// <summary>Finds stand-ins too. <see cref="WaitForAsync"/> must not: its callers expect the owner.</summary>
     private AttachedBuild[] FindAny(string projection, PartitionId partition) =>
-        StandIns.Find(projection, Atomic.Contains(projection) ? OrderedSource.Lead : partition) ?? Find(projection, partition);
+        StandIns.Find(projection, Atomic.Contains(projection) ? OrderedSource.First : partition) ?? Find(projection, partition);
 
     private PartitionFeed? OwnedFeed(PartitionId partition) => _owned.TryGetValue(partition, out var feed) && !feed.IsStopped ? feed : null;
 

@@ -4,18 +4,39 @@ using Daybook.Core.Rpc;
 namespace Daybook.Projections;
 
 // The handles of a host's builds, and the calls that are about a whole build instead of one partition.
-public sealed partial class ProjectionHost
+public sealed partial class ProjectionHost : IBuildOwners
 {
     private readonly ConditionalWeakTable<IProjectionWriter, BuildHandle> _handles = [];
 
     /// <summary>Whether another process writes a build for the partitions of this one.</summary>
     internal bool HasRemoteLead => Array.Exists(_builds.All, build => HandleOf(build.Writer) is { Order.IsOrdered: true, Lead: null });
 
-    /// <summary>Whether a build has one runner for all partitions, in whichever process; null until the sinks have said so.</summary>
-    internal bool? HasOrderedBuild =>
-        Array.Exists(_builds.All, build => build.IsAtomic || HandleOf(build.Writer).Order is { IsOrdered: true }) ? true
-        : Array.Exists(_builds.All, build => HandleOf(build.Writer).Order is { IsByPartition: false }) ? null
-        : false;
+    /// <summary>The lead partition of each projection that has an ordered build; null until all are known. The atomic ones count as one.
+    /// </summary>
+    internal List<PartitionId>? Leads
+    {
+        get
+        {
+            List<PartitionId> leads = Atomic.Count > 0 ? [OrderedSource.First] : [];
+            foreach (var orders in _builds.All.GroupBy(build => build.Writer.Projection, build => HandleOf(build.Writer).Order))
+            {
+                if (orders.Select(order => order?.Lead).FirstOrDefault(found => found is not null) is { } lead)
+                    leads.Add(lead.Partition);
+                else if (orders.Any(order => order is { IsByPartition: false }))
+                    return null;
+            }
+            return leads;
+        }
+    }
+
+    Epoch? IBuildOwners.FirstEpoch => OwnedFeed(OrderedSource.First)?.Epoch;
+
+    ValueTask<bool> IBuildOwners.HasMovedLeadAsync(string projection, CancellationToken cancellationToken) =>
+        _context.Leads?.HasMovedAsync(projection, cancellationToken) ?? default;
+
+    /// <summary>The <see cref="BuildHandle.LeadPartition"/> of a projection's current build.</summary>
+    internal PartitionId LeadOf(string projection) =>
+        CurrentOf(projection) is { } writer ? HandleOf(writer).LeadPartition : OrderedSource.First;
 
     /// <summary>The <see cref="BuildHandle.Order"/> of a projection's current build.</summary>
     internal BuildOrder? OrderOf(string projection) => CurrentOf(projection) is { } writer ? HandleOf(writer).Order : null;
@@ -32,8 +53,9 @@ public sealed partial class ProjectionHost
     /// <returns>False unless the projection's builds run here by command, and the wait has succeeded.</returns>
     internal async ValueTask<bool> TryWaitForCommandAsync(string projection, Position outcome, long? sinceRound, CancellationToken token)
     {
-        var builds = StandIns.Find(projection, OrderedSource.Lead)
-            ?? Array.FindAll(_attached.GetValueOrDefault(OrderedSource.Lead)?.Builds ?? [], b => b.Projection.Name == projection);
+        var lead = LeadOf(projection);
+        var builds = StandIns.Find(projection, lead)
+            ?? Array.FindAll(_attached.GetValueOrDefault(lead)?.Builds ?? [], b => b.Projection.Name == projection);
         if (!Array.Exists(builds, static b => b.IsCurrent && b.Job.IsLeading) || !HaveWholeCommands(builds))
             return false;
         var wait = BuildWaits.ShownAsync(builds, outcome, sinceRound, token);

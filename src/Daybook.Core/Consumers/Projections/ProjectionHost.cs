@@ -131,7 +131,7 @@ public sealed partial class ProjectionHost(
     /// <inheritdoc/>
     public async ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default)
     {
-        if (Array.Find(FindAny(projection, OrderedSource.Lead), b => b.IsCurrent) is not { Job.Order: { } order } build)
+        if (Array.Find(FindAny(projection, LeadOf(projection)), b => b.IsCurrent) is not { Job.Order: { } order } build)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{projection}' is not a read model of the application, so it has no order to accept.");
         var stored = await _context.Book!.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
@@ -214,14 +214,14 @@ public sealed partial class ProjectionHost(
 
     private void WatchSink(AttachedPartition attached)
     {
-        if (attached.Builds.Any(b => b.Runner?.Guard is not null))
+        if (attached.Builds.Any(b => b.Job.Role.Setup.Guard is not null))
             _context.Watch!.Start(_context.Jobs, Guarded);
     }
 
     private AttachedBuild[] Find(string projection, PartitionId partition)
     {
         _builds.Require(projection);
-        partition = Atomic.Contains(projection) ? OrderedSource.Lead : partition;
+        partition = Atomic.Contains(projection) ? OrderedSource.First : partition;
         var builds = Array.FindAll(_attached.GetValueOrDefault(partition)?.Builds ?? [], b => b.Projection.Name == projection);
         if (builds.Length == 0 && _stopped)
             throw Stopped("none can be resumed or waited for");

@@ -170,7 +170,7 @@ internal sealed class ProjectionRunner(BatchSource source)
         await _setup.BeforeClaim(stop).ConfigureAwait(false);
         var started = await source.StartAsync(stop).ConfigureAwait(false);
         if (_setup.Order is { } order)
-            await order.LoadAsync(Statuses.First(), stop).ConfigureAwait(false);
+            await order.LoadAsync(Merged?.StatusOf(Status.Partition) ?? Status, stop).ConfigureAwait(false);
         return started;
     }
 

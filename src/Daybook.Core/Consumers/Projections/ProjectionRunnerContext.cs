@@ -33,6 +33,9 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Keeps the retries of parked runners. Set before any runs; null if the host is not that of a book.</summary>
     internal BookProgress? Book { get; set; }
 
+    /// <summary>Which partitions run the ordered builds; null if the host is not that of a book.</summary>
+    internal ProjectionLeads? Leads { get; set; }
+
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind { get; private set; }
 

@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Projections;
 
 /// <summary>What a <see cref="ProjectionRunner"/> and its <see cref="BatchSource"/> share.</summary>
@@ -26,6 +28,9 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
 
     public Random Random => random;
 
+    /// <summary>Null unless the runner reads all partitions.</summary>
+    public BuildLead? Lead { get; init; }
+
     /// <summary>Is awaited before each claim.</summary>
     public Func<CancellationToken, ValueTask> BeforeClaim { get; init; } = static _ => default;
 
@@ -52,6 +57,9 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
 
     /// <summary>What slows the runner down at the moment; null for nothing.</summary>
     public ProjectionPace? Pace => _hasCaughtUp ? null : _build.Pace;
+
+    /// <summary>The epoch with which the runner claims the read model, given the feed of its partition.</summary>
+    public Epoch ClaimOn(IEventFeed feed) => Lead?.ClaimOf(feed.Epoch) ?? feed.Epoch;
 
     /// <summary>A stand-in may know less of the journal than the checkpoint's writer, so it never reports records as lost.</summary>
     public ValueTask DisownAsync(PartitionId lost, Epoch epoch, JournalOffset head, CancellationToken stop) =>

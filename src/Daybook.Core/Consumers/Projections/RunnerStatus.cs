@@ -26,7 +26,8 @@ internal sealed class RunnerStatus
         (_source, _setup, _feed) = (source, source.Setup, feed);
         _waiters = new CheckpointWaiters(_setup.Context.Scheduler);
         _now = new Snapshot(ProjectionState.Starting, default, 0, null, _setup.Context.Time.GetTimestamp());
-        Attempts = new(source.AttemptsKeyOn(feed.Partition), feed.Epoch, _setup.Context, () => _now.Checkpoint, () => _setup.Ending);
+        Attempts = new(
+            source.AttemptsKeyOn(feed.Partition), _setup.ClaimOn(feed), _setup.Context, () => _now.Checkpoint, () => _setup.Ending);
         Failures = new ActiveFailures(_setup.Writer.Projection, feed.Partition, Attempts, _setup.Random);
         Failures.Changed += Refresh;
     }
@@ -181,7 +182,7 @@ internal sealed class RunnerStatus
         {
             Projection = _setup.Writer.Projection,
             Partition = _feed.Partition,
-            Epoch = _feed.Epoch,
+            Epoch = _setup.ClaimOn(_feed),
             State = now.State,
             Checkpoint = now.Checkpoint,
             Head = _feed.Head,

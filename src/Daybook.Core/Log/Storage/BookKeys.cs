@@ -27,6 +27,9 @@ internal static class BookKeys
     /// <summary>Which silo should have which partition.</summary>
     public const string Assignment = "assignment";
 
+    /// <summary>The partition that leads each projection's ordered builds.</summary>
+    public const string Leads = "leads";
+
     /// <summary>The nodes that ask others to serve in their place.</summary>
     public const string Handovers = "handovers";
 
@@ -107,6 +110,7 @@ internal static class BookKeys
         (Features, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again
+        (Leads, false, CopyKind.Promotion), // every other copy raises its epochs above those of all leads
         (Journals, true, CopyKind.Rebuilt),
         (ChainPages, true, CopyKind.Rebuilt),
         (Former, true, CopyKind.Promotion), // a backup has the parts as one record, and re-partitioning makes new ones

@@ -18,6 +18,9 @@ internal sealed class IncompleteRecord(ICoordinator coordinator, PartitionId par
 
     private readonly string _key = BookKeys.IncompleteOf(partition);
 
+    /// <summary>The record of partition 0. It has what concerns a whole build, whichever partition leads that.</summary>
+    public IncompleteRecord OfWholeBuilds => new(coordinator, default);
+
     /// <exception cref="DaybookException">The record cannot be read, is damaged, or has a later format.</exception>
     public async ValueTask<IncompleteVersion> ReadAsync(ProjectionId projection, CancellationToken cancellationToken) =>
         Find(Parse(await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false)), projection);

@@ -170,6 +170,8 @@ internal sealed class PartitionServer(
         RpcKind.Turn => TurnRpc.Read(ref decoder),
         RpcKind.Branch => BranchRpc.Read(ref decoder),
         RpcKind.OrderedBuild => OrderedBuildRpc.Read(ref decoder),
+        RpcKind.BuildStatuses => BuildStatusesRpc.Read(ref decoder),
+        RpcKind.Lead => LeadRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),
         RpcKind.Truncation => TruncationQuery.Read(ref decoder),
         RpcKind.Agreement => AgreementQuery.Read(ref decoder),

@@ -10,20 +10,29 @@ namespace Daybook.Projections;
 /// <param name="order">Null unless the sink decides whether the build follows the book's order.</param>
 internal sealed class BuildHandle(BuildOrder? order)
 {
+    private readonly Lock _lock = new();
     private volatile RunnerJob? _lead;
     private int _unsent; // operators' commands that are on their way to another process
 
     public BuildOrder? Order => order;
 
+    public StatusPolls Polls { get; } = new();
+
     /// <summary>The job that runs all partitions; null if it is in another process, or in none.</summary>
-    public RunnerJob? Lead
+    public RunnerJob? Lead => _lead is { IsLeading: true } lead ? lead : null;
+
+    /// <summary>The partition that leads the build. It is the first one if there is none, or it is not known yet.</summary>
+    public PartitionId LeadPartition => order?.Lead?.Partition ?? OrderedSource.First;
+
+    /// <summary>Notes a job that begins to run all partitions. A former lead that begins late must not displace its successor.</summary>
+    public void NoteLeading(RunnerJob job)
     {
-        get => _lead is { IsLeading: true } lead ? lead : null;
-        set
+        lock (_lock)
         {
-            _lead = value;
-            order?.Wake();
+            if (job.Partition == LeadPartition)
+                _lead = job;
         }
+        order?.Wake();
     }
 
     /// <summary>The runner in this process that applies a job's partition; null if there is none.</summary>

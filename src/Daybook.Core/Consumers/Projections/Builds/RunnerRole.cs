@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Projections;
 
 /// <summary>What one partition does for a build until its next restart. It has either a runner, or a link to the lead partition.</summary>
@@ -10,6 +12,12 @@ internal sealed class RunnerRole
     /// <summary>Whether one runner applies all partitions. False too until the sink has decided that.</summary>
     public required bool IsOrdered { get; init; }
 
+    /// <summary>Null unless it is ordered.</summary>
+    public required BuildLead? Lead { get; init; }
+
+    /// <summary>Whether the lead is not known yet. Its runner then finds that out, and claims nothing.</summary>
+    public bool LacksLead => IsOrdered && Lead is null;
+
     public ProjectionRunner? Runner { get; init; }
 
     public RemoteLead? Link { get; init; }
@@ -20,7 +28,7 @@ internal sealed class RunnerRole
     /// <summary>Whether the role that it replaces had caught up.</summary>
     public bool HadCaughtUp { get; init; }
 
-    /// <summary>Whether it is about to be replaced, because the view has changed or a parked partition was resumed.</summary>
+    /// <summary>Whether it is about to be replaced, because the view or the lead has changed, or a parked partition was resumed.</summary>
     public bool IsOver
     {
         get => _isOver;

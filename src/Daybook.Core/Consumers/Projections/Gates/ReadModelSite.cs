@@ -17,6 +17,9 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
     /// <summary>In a client, returns the id of its book once the silos have confirmed it, or throws. Null in other processes.</summary>
     public Func<CancellationToken, ValueTask<Guid>>? ConfirmBook { get; init; }
 
+    /// <summary>Null in a client.</summary>
+    public ProjectionLeads? Leads { get; init; }
+
     /// <summary>Where no owner runs the versions of this process; null if nothing looks for that.</summary>
     public Vacancies? Vacancies { get; init; }
 }

@@ -80,8 +80,13 @@ internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler
     }
 
     /// <summary>The owner of any partition answers for an ordered build, but only the lead partition gets a stand-in.</summary>
-    private PartitionId RunnerOf(Position position) => IsAtomic || (host.HasOneRunner(projection.Name) && !host.Owns(position.Partition)
-        && site.Vacancies?.Has(projection.Name, OrderedSource.Lead) == true) ? OrderedSource.Lead : position.Partition;
+    private PartitionId RunnerOf(Position position)
+    {
+        var lead = host.LeadOf(projection.Name);
+        var isAtStandIn = host.HasOneRunner(projection.Name) && !host.Owns(position.Partition)
+            && site.Vacancies?.Has(projection.Name, lead) == true;
+        return IsAtomic || isAtStandIn ? lead : position.Partition;
+    }
 
     /// <summary>Whether some process runs what readers of the version see, or this one is about to.</summary>
     private bool HasRunner(VersionSurvey survey, PartitionId partition) =>

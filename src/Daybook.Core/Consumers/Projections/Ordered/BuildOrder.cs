@@ -1,10 +1,11 @@
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
-/// <summary>Whether a build follows the book's order. Its sink decides that at the first claim, so that processes cannot disagree.
-/// Safe for many threads.</summary>
+/// <summary>Whether a build follows the book's order, and which partition then leads it. Its sink decides the first at the first claim, so
+/// that processes cannot disagree. Safe for many threads.</summary>
 /// <param name="writer">The build, whose sink stores the choice.</param>
 /// <param name="context">What it shares with other builds.</param>
 /// <param name="current">Returns the writer of the build that readers see.</param>
@@ -19,6 +20,9 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
     /// <summary>False too while that is not known.</summary>
     public bool IsOrdered => _isOrdered;
 
+    /// <summary>Null unless the build is known to be ordered, and this process knows its lead.</summary>
+    public BuildLead? Lead => _isOrdered ? Leads.Find(writer.Projection.Name) : null;
+
     /// <summary>Whether a runner in this process has checked the checkpoints against the journals.</summary>
     public bool IsClaimed => _isClaimed;
 
@@ -30,19 +34,39 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
     /// <inheritdoc cref="OrderRule.Wanted"/>
     public ProjectionOrder Wanted => Rule.Wanted;
 
-    /// <summary>Asks the sink, before a claim. A sink that has lost the build gets the earlier choice again.</summary>
+    private ProjectionLeads Leads => context.Leads!;
+
+    /// <summary>Finds out the order and the lead, before a claim.</summary>
     public async ValueTask ChooseAsync(PartitionFeed feed, OrderedSource source, CancellationToken cancellationToken)
     {
         using var turn = await _choosing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (_isOrdered && feed.Partition != OrderedSource.Lead)
-            return;
-        if (Rule is { IsRequired: true, WantsMerge: true } && !source.IsSequenced)
-            throw Rule.LevelRefusal();
-        var wants = _hasChosen ? _isOrdered
-            : Rule.WantsMerge && source.IsSequenced && OrderRule.ObstacleOf(writer, source.IsSpread) is null;
-        _isOrdered = await writer.ChooseOrderAsync(feed.Partition, feed.Epoch, wants, cancellationToken).ConfigureAwait(false);
-        _hasChosen = true;
+        if (!_isOrdered || Lead?.Partition == feed.Partition)
+            await AskSinkAsync(feed, source, cancellationToken).ConfigureAwait(false);
+        var needsLead = _isOrdered && (Lead is not { } known || (!known.IsStored && known.Partition == feed.Partition));
+        if (needsLead)
+            await ResolveLeadAsync(cancellationToken).ConfigureAwait(false);
         _changed.Raise();
+        if (Lead is { } lead && lead.Partition == feed.Partition && lead.Excludes(feed.Epoch))
+            throw ProjectionErrors.Stale(writer.Projection, feed.Partition, lead.ClaimOf(feed.Epoch), lead.Above.Next);
+    }
+
+    /// <inheritdoc cref="ProjectionLeads.ResolveAsync" path="/summary"/>
+    public async ValueTask ResolveLeadAsync(CancellationToken cancellationToken)
+    {
+        await Leads.ResolveAsync(writer.Projection.Name, context.Audiences, cancellationToken).ConfigureAwait(false);
+        _changed.Raise();
+    }
+
+    /// <summary>Whether a role was made for the order and the lead that the build has now.</summary>
+    public bool Fits(RunnerRole role) => role.IsOrdered == _isOrdered && role.Lead == Lead;
+
+    /// <summary>Waits until a role must be replaced.</summary>
+    public Task OutdatedAsync(RunnerRole role, CancellationToken cancellationToken)
+    {
+        var changed = WaitAsync(() => role.IsOver || !Fits(role), cancellationToken).AsTask();
+        return role.Lead is { IsStored: false } && Leads.IsSpread
+            ? Task.WhenAny(changed, Leads.LevelReachedAsync(cancellationToken).AsTask()).Unwrap()
+            : changed;
     }
 
     /// <summary>Reads the stored checkpoint, for a process without the runner.</summary>
@@ -78,4 +102,15 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
     /// <summary>Waits until a condition holds. It is checked when this object changes, and at <see cref="Wake"/>.</summary>
     public ValueTask WaitAsync(Func<bool> condition, CancellationToken cancellationToken) =>
         _changed.WaitForAsync(condition, cancellationToken);
+
+    /// <summary>A sink that has lost the build gets the earlier choice again.</summary>
+    private async ValueTask AskSinkAsync(PartitionFeed feed, OrderedSource source, CancellationToken cancellationToken)
+    {
+        if (Rule is { IsRequired: true, WantsMerge: true } && !source.IsSequenced)
+            throw Rule.LevelRefusal();
+        var wants = _hasChosen ? _isOrdered
+            : Rule.WantsMerge && source.IsSequenced && OrderRule.ObstacleOf(writer, source.IsSpread) is null;
+        _isOrdered = await writer.ChooseOrderAsync(feed.Partition, feed.Epoch, wants, cancellationToken).ConfigureAwait(false);
+        _hasChosen = true;
+    }
 }

@@ -8,8 +8,10 @@ namespace Daybook.Projections;
 /// <param name="rule">What the projection asks for.</param>
 /// <param name="writer">The build.</param>
 /// <param name="source">The journals.</param>
-/// <param name="record">The record of the partition whose runner has this report.</param>
-internal sealed class OrderReport(OrderRule rule, IProjectionWriter writer, OrderedSource source, IncompleteRecord record)
+/// <param name="record">Stores the acceptance.</param>
+/// <param name="handle">Knows the lead partition.</param>
+internal sealed class OrderReport(
+    OrderRule rule, IProjectionWriter writer, OrderedSource source, IncompleteRecord record, BuildHandle handle)
 {
     // False until the record was read, so that an accepted build is not reported during its start.
     private volatile bool _isUnaccepted;
@@ -60,7 +62,7 @@ internal sealed class OrderReport(OrderRule rule, IProjectionWriter writer, Orde
     }
 
     private bool LacksOrder(ProjectionStatus status) =>
-        source.Count > 1 && status.Partition == OrderedSource.Lead && !rule.IsMetBy(status.Order, status.HasLeftOrder);
+        source.Count > 1 && status.Partition == handle.LeadPartition && !rule.IsMetBy(status.Order, status.HasLeftOrder);
 
     private string? ReasonOf(ProjectionStatus status)
     {

@@ -40,7 +40,7 @@ internal sealed class OrderedBatches : BatchSource
         _context = setup.Context;
         _order = order;
         _parked = parked;
-        _limit = setup.Build.Feed is { } bound ? new BuildLimit(bound, source.Partitions, lead.Epoch) : null;
+        _limit = setup.Build.Feed is { } bound ? new BuildLimit(bound, source.Partitions, Epoch) : null;
         _heads = new OrderedHeads(source, _limit);
         Status = new RunnerStatus(this, lead) { Progress = () => _status!.Changes };
         _status = new OrderedStatus(Status, source, _heads, _context) { Rule = order?.Rule, Parked = parked };
@@ -48,7 +48,7 @@ internal sealed class OrderedBatches : BatchSource
 
     public override RunnerStatus Status { get; }
 
-    public override Epoch Epoch => _lead.Epoch;
+    public override Epoch Epoch => Setup.ClaimOn(_lead);
 
     public override IEnumerable<PartitionId> Partitions => _source.Partitions.Except(_heads.Parked);
 
@@ -203,7 +203,7 @@ internal sealed class OrderedBatches : BatchSource
         {
             Mark = mark with { Seen = _source.Stored is null ? _source.Router!.Clock.Now : default },
         };
-        var batch = _status.Checkpoint.To(next, _lead.Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
+        var batch = _status.Checkpoint.To(next, Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
         if (mark is { View: ProjectionOrder.ByRecord } && _order!.Rule.SplitsBatches)
             batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
         using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);

@@ -11,6 +11,10 @@ namespace Daybook.Projections;
 internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, OrderedSource source, OrderedHeads heads)
 {
     private readonly IAtomicWriter _writer = (IAtomicWriter)setup.Writer;
+    private readonly Epoch _epoch = setup.ClaimOn(lead);
+
+    /// <summary>Whether the owner of partition 0 may have applied records of the lead's owner, before it learned of the lead.</summary>
+    private bool HasMoved => setup.Lead is { HasMoved: true };
 
     /// <summary>The first claim fences the earlier runner, so nothing changes while the rest is read.</summary>
     /// <returns>The stored checkpoint, and how many events the read model has skipped in each partition.</returns>
@@ -18,7 +22,7 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
     public async ValueTask<(OrderedCheckpoint Checkpoint, int[] Skipped)> ClaimAsync(CancellationToken stop)
     {
         var (offsets, skipped) = _writer is IBulkClaims bulk
-            ? await bulk.StartAllAsync(source.Count, lead.Epoch, stop).ConfigureAwait(false)
+            ? await bulk.StartAllAsync(source.Count, _epoch, stop).ConfigureAwait(false)
             : await StartEachAsync(stop).ConfigureAwait(false);
         var checkpoint = Parse(await _writer.ReadPositionAsync(stop).ConfigureAwait(false));
         if (checkpoint.Mark is not null && offsets.All(static offset => offset.Value == 0)) // reset, as for a build by partition
@@ -29,6 +33,8 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
         await heads.MeasureAsync(stop).ConfigureAwait(false);
         foreach (var partition in source.Partitions)
             await RequireRecordsAsync(partition, checkpoint[partition], checkpoint.Mark, stop).ConfigureAwait(false);
+        if (HasMoved)
+            await lead.Bounds.CheckAsync(_writer, default, stop).ConfigureAwait(false); // takes it off the list of unchecked consumers
         return (checkpoint, skipped);
     }
 
@@ -59,7 +65,7 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
         var skipped = new int[source.Count];
         foreach (var partition in source.Partitions)
         {
-            offsets[partition.Value] = await _writer.StartAsync(partition, lead.Epoch, stop).ConfigureAwait(false);
+            offsets[partition.Value] = await _writer.StartAsync(partition, _epoch, stop).ConfigureAwait(false);
             skipped[partition.Value] = await _writer.SkippedAsync(partition, stop).ConfigureAwait(false);
         }
         return (offsets, skipped);
@@ -90,12 +96,12 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
 
     private async ValueTask RequireRecordsAsync(PartitionId partition, JournalOffset checkpoint, OrderMark? mark, CancellationToken stop)
     {
-        var end = partition == lead.Partition
+        var end = partition == lead.Partition && !HasMoved
             ? await lead.Bounds.CheckAsync(_writer, checkpoint, stop).ConfigureAwait(false)
             : await RegrownFromAsync(partition, checkpoint, mark, stop).ConfigureAwait(false) ?? heads.Measured(partition).End;
         if (end is not { } head || checkpoint <= head)
             return;
-        await setup.DisownAsync(partition, lead.Epoch, head, stop).ConfigureAwait(false);
+        await setup.DisownAsync(partition, _epoch, head, stop).ConfigureAwait(false);
         throw ProjectionErrors.BeyondHead(_writer.Projection, partition, checkpoint, head);
     }
 

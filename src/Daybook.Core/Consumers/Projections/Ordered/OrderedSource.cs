@@ -15,8 +15,8 @@ internal sealed class OrderedSource(int count)
     /// <summary>Measures the ledgers of other processes' partitions; null to ask their owners.</summary>
     public BookFeeds? Stored { get; init; }
 
-    /// <summary>The partition whose owner runs ordered builds. Its epoch fences them.</summary>
-    public static PartitionId Lead => default;
+    /// <summary>The partition whose claim in the sink fences a whole build. Its owner runs the builds that have no stored lead.</summary>
+    public static PartitionId First => default;
 
     public int Count => count;
 

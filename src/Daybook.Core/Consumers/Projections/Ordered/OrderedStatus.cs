@@ -47,7 +47,7 @@ internal sealed class OrderedStatus(RunnerStatus whole, OrderedSource source, Or
     /// <summary>Every partition shows the state of the runner. A stopped atomic projection shows only the partition whose owner ran it,
     /// because this process may still own the others.</summary>
     public IEnumerable<ProjectionStatus> OfPartitions(TransactionWait? stall) =>
-        Of(Rule is null && whole.Published.State == ProjectionState.Stopped ? [OrderedSource.Lead] : source.Partitions, stall);
+        Of(Rule is null && whole.Published.State == ProjectionState.Stopped ? [OrderedSource.First] : source.Partitions, stall);
 
     public IEnumerable<ProjectionStatus> Of(IEnumerable<PartitionId> partitions, TransactionWait? stall)
     {
@@ -59,7 +59,7 @@ internal sealed class OrderedStatus(RunnerStatus whole, OrderedSource source, Or
             Checkpoint = isLost ? default : at[partition],
             Head = heads.Of(partition) is var head && head > at[partition] ? head : at[partition],
             ParkedAt = status.ParkedAt?.Position.Partition == partition ? status.ParkedAt : null,
-            Skipped = partition == OrderedSource.Lead ? status.Skipped : 0,
+            Skipped = partition == OrderedSource.First ? status.Skipped : 0,
             Order = ProjectionOrder.ByCommand,
         }));
     }
@@ -90,7 +90,7 @@ internal sealed class OrderedStatus(RunnerStatus whole, OrderedSource source, Or
         if (Rule is null)
             return status;
         // The warning is about the whole build, so one partition shows it.
-        if (status.Partition != OrderedSource.Lead
+        if (status.Partition != OrderedSource.First
             && status is { IsIncomplete: true, State: ProjectionState.Starting or ProjectionState.CatchingUp or ProjectionState.Running })
             status = status with { Code = null, Error = null };
         status = status with

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Jobs;
 
@@ -8,7 +9,7 @@ namespace Daybook.Projections;
 /// <summary>Reaches the runner of an ordered build in another process, on behalf of one partition. If the lead partition's owner has
 /// another version of the projection, a stand-in runs the build, and only the sink tells how far it is. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and late waits may still look at it.")]
-internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, RunnerSite site, BuildHandle handle)
+internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, BuildLead lead, RunnerSite site, BuildHandle handle)
 {
     private static readonly TimeSpan s_busy = TimeSpan.FromMilliseconds(200), s_idle = TimeSpan.FromSeconds(5);
 
@@ -19,6 +20,7 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Runne
     private readonly CancellationTokenSource _ended = new();
     private volatile ProjectionStatus? _known;
     private volatile bool _hasEnded;
+    private long _lastPoll = handle.Polls.Last; // shared polls up to this one may be older than the known status
 
     /// <summary>False if the runner can only be in this process, so that nothing is ever sent.</summary>
     public bool IsSpread => _source.IsSpread;
@@ -29,6 +31,9 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Runne
     public ProjectionStatus Status => (_known ?? Unknown) with { Head = site.Journal.Head };
 
     public bool HasCaughtUp { get; private set; }
+
+    /// <summary>A stored lead shows that all owners know the request for several statuses.</summary>
+    private bool SharesPolls => lead.IsStored && !isStandIn;
 
     private ProjectionStatus Unknown => new()
     {
@@ -100,8 +105,16 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Runne
         for (var asked = _time.GetTimestamp(); ; await site.Context.Scheduler.DelayAsync(s_busy, _time, stop).ConfigureAwait(false))
         {
             var isSettled = Status is { State: ProjectionState.Running, Lag: 0 } && _time.GetElapsedTime(asked) < s_idle;
-            if (_commands.IsEmpty && (isSettled || handle.Lead is not null))
+            var hasNews = SharesPolls && handle.Polls.Last > Volatile.Read(ref _lastPoll);
+            if (_commands.IsEmpty && ((isSettled && !hasNews) || handle.Lead is not null))
                 continue;
+            if (_commands.IsEmpty && SharesPolls)
+            {
+                var poll = handle.Polls.After(Volatile.Read(ref _lastPoll), _time, AskForAllAsync);
+                await TryLearnAsync(TakeAsync(poll, stop), stop).ConfigureAwait(false);
+                asked = poll.SentAt;
+                continue;
+            }
             var (command, at) = _commands.TryPeek(out var queued) ? queued : (RunnerCommand.Status, null);
             if (await TrySendAsync(command, at, stop).ConfigureAwait(false) && command != RunnerCommand.Status)
                 TryDequeue();
@@ -133,12 +146,17 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Runne
         return false;
     }
 
+    /// <inheritdoc cref="TryLearnAsync" path="/returns"/>
+    private Task<bool> TrySendAsync(RunnerCommand command, Position? at, CancellationToken cancellationToken) =>
+        TryLearnAsync(AskAsync(command, at ?? new(site.Journal.Partition, default), cancellationToken), cancellationToken);
+
+    /// <summary>Takes the status from a request, or else from the sink.</summary>
     /// <returns>False after an error that may pass.</returns>
-    private async Task<bool> TrySendAsync(RunnerCommand command, Position? at, CancellationToken cancellationToken)
+    private async Task<bool> TryLearnAsync(Task<bool> asking, CancellationToken cancellationToken)
     {
         try
         {
-            if (!await AskAsync(command, at ?? new(site.Journal.Partition, default), cancellationToken).ConfigureAwait(false))
+            if (!await asking.ConfigureAwait(false))
                 await ReadAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e)
@@ -152,8 +170,28 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Runne
     /// <returns>False if the owner of the lead partition does not run the build.</returns>
     private async Task<bool> AskAsync(RunnerCommand command, Position position, CancellationToken cancellationToken)
     {
-        var request = new OrderedBuildRpc(OrderedSource.Lead, new(writer.Projection, writer.Build, command, position));
+        var request = new OrderedBuildRpc(lead.Partition, new(writer.Projection, writer.Build, command, position));
         if (isStandIn || await _source.Owners.QueryAsync(request, cancellationToken).ConfigureAwait(false) is not { } status)
+            return false;
+        Volatile.Write(ref _lastPoll, handle.Polls.Last);
+        Learn(status);
+        return true;
+    }
+
+    /// <summary>It is not cancelled with this partition, because others wait for it too.</summary>
+    private async Task<List<ProjectionStatus>> AskForAllAsync()
+    {
+        List<PartitionId> owned = [.. _source.Partitions.Where(partition => _source.FeedOf(partition) is not null)];
+        var request = new BuildStatusesRpc(lead.Partition, writer.Projection, writer.Build, owned);
+        return await _source.Owners.QueryAsync(request, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="AskAsync" path="/returns"/>
+    private async Task<bool> TakeAsync(StatusPoll poll, CancellationToken cancellationToken)
+    {
+        Volatile.Write(ref _lastPoll, poll.Number);
+        var statuses = await poll.Statuses.WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (statuses.Find(each => each.Partition == site.Journal.Partition) is not { } status)
             return false;
         Learn(status);
         return true;

@@ -143,7 +143,7 @@ internal sealed class CheckpointGuard(
         catch (DaybookException e) when (e.Code == ErrorCode.StaleEpoch && step.Act is RunnerAct.Apply or RunnerAct.TellCaughtUp)
         {
             await setup.BeforeClaim(stop).ConfigureAwait(false);
-            await writer.StartAsync(feed.Partition, feed.Epoch, stop).ConfigureAwait(false);
+            await writer.StartAsync(Keys[0].Partition, setup.ClaimOn(feed), stop).ConfigureAwait(false);
             throw new DaybookException(ErrorCode.VersionMismatch,
                 $"The sink has lost the claim of projection {writer.Projection} on partition {feed.Partition}.", e);
         }

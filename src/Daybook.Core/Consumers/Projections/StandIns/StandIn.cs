@@ -69,7 +69,7 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
         job.Progress.Begin("opening the journal");
         var ledgers = await context.Feeds.OpenLedgersAsync(partition, stop).ConfigureAwait(false);
         var incomplete = new IncompleteRecord(context.Book.Coordinator, partition);
-        if (await StandInFeed.OpenAsync(projection.Name, ledgers, sampler, _host.Scheduler, stop).ConfigureAwait(false) is not { } feed
+        if (await StandInFeed.OpenAsync(context.Host, projection.Name, ledgers, sampler, stop).ConfigureAwait(false) is not { } feed
             || !await context.Host.StandInAsync(projection.Name, feed.Feed, incomplete, context.Source, stop).ConfigureAwait(false))
             return NextRun.After(s_retry);
         _host.Logger.StandsIn(projection.Label, partition);

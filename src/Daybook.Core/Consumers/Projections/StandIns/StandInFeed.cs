@@ -16,16 +16,18 @@ internal sealed class StandInFeed
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(30);
     private static readonly TimeSpan s_longestIdle = TimeSpan.FromSeconds(5);
 
+    private readonly ProjectionHost _host;
     private readonly string _projection;
     private readonly LedgerFeed _ledgers;
     private readonly VersionSampler _sampler;
     private readonly Epoch _owner;
 
-    private StandInFeed(string projection, LedgerFeed ledgers, VersionSampler sampler, JournalOffset head, Scheduler scheduler)
+    private StandInFeed(ProjectionHost host, string projection, LedgerFeed ledgers, VersionSampler sampler, JournalOffset head)
     {
+        _host = host;
         (_projection, _ledgers, _sampler, _owner) = (projection, ledgers, sampler, ledgers.Epoch);
         // One below the owner's epoch: that takes the checkpoint from every earlier owner, and loses it to this one's first claim.
-        Feed = new PartitionFeed(ledgers, new Epoch(_owner.Value - 1), head, scheduler);
+        Feed = new PartitionFeed(ledgers, new Epoch(_owner.Value - 1), head, host.Context.Scheduler);
     }
 
     /// <summary>What the runner reads.</summary>
@@ -33,10 +35,10 @@ internal sealed class StandInFeed
 
     /// <returns>Null if the partition is not vacant.</returns>
     public static async ValueTask<StandInFeed?> OpenAsync(
-        string projection, LedgerFeed ledgers, VersionSampler sampler, Scheduler scheduler, CancellationToken cancellationToken)
+        ProjectionHost host, string projection, LedgerFeed ledgers, VersionSampler sampler, CancellationToken cancellationToken)
     {
         var range = await ledgers.RangeAsync(cancellationToken).ConfigureAwait(false);
-        var feed = new StandInFeed(projection, ledgers, sampler, range.End, scheduler);
+        var feed = new StandInFeed(host, projection, ledgers, sampler, range.End);
         return await feed.IsVacantAsync(cancellationToken).ConfigureAwait(false) ? feed : null;
     }
 
@@ -76,6 +78,6 @@ internal sealed class StandInFeed
         await _ledgers.RefreshAsync(cancellationToken).ConfigureAwait(false);
         var now = new JournalOwner(_ledgers.Manifest);
         return now.Epoch == _owner && Vacancies.IsVacant(
-            _projection, _ledgers.Partition, now, await _sampler.NowAsync(cancellationToken).ConfigureAwait(false));
+            _host, _projection, _ledgers.Partition, now, await _sampler.NowAsync(cancellationToken).ConfigureAwait(false));
     }
 }

@@ -24,8 +24,8 @@ internal sealed class Vacancies(Scheduler scheduler)
     /// each only after its claim. While the name is listed, a checkpoint must not move, or that owner would take it for one that counts
     /// lost records (<see cref="Core.Partition.CheckpointBounds"/>).
     /// </summary>
-    public static bool IsVacant(string projection, PartitionId partition, JournalOwner owner, VersionSurvey survey) =>
-        !survey.IsClaimedBy(partition, owner.Epoch) && !owner.WillCheck(projection);
+    public static bool IsVacant(ProjectionHost host, string projection, PartitionId partition, JournalOwner owner, VersionSurvey survey) =>
+        !survey.IsClaimedBy(partition, host.ClaimOf(projection, partition, owner.Epoch)) && !owner.WillCheck(projection);
 
     public bool Has(string projection) => _known?.Contains(projection) == true;
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Jobs;
 using Daybook.Reactions;
 
@@ -5,7 +6,7 @@ namespace Daybook.Projections;
 
 /// <summary>
 /// Runs one consumer on one partition as a job. A runner handles the failures of its consumer itself. After any other exception, a new
-/// runner continues from what is stored. So does one after the sink has decided that the build has another view.
+/// runner continues from what is stored. So does one after the build has got another view or another lead.
 /// </summary>
 internal sealed class RunnerJob : IAsyncDisposable
 {
@@ -152,8 +153,12 @@ internal sealed class RunnerJob : IAsyncDisposable
     {
         try
         {
-            while (await RunAsync(_role, job, stop).ConfigureAwait(false))
+            for (var role = _role; await RunAsync(role, job, stop).ConfigureAwait(false); role = _role)
+            {
                 ReplaceRole(isPlanned: true);
+                if (role.Parked is { } left && left != _role.Parked)
+                    await left.EndAsync().ConfigureAwait(false);
+            }
         }
         finally
         {
@@ -166,18 +171,28 @@ internal sealed class RunnerJob : IAsyncDisposable
     private async Task<bool> RunAsync(RunnerRole role, Job job, CancellationToken stop)
     {
         if (role.Runner?.Merged is not null)
-            Handle.Lead = this;
+            Handle.NoteLeading(this);
         await (_order is null ? WorkAsync(stop) : Context.Scheduler.RunUntilAsync(WorkAsync, OverAsync, stop)).ConfigureAwait(false);
+        if (MayHaveLostLead(role) && !stop.IsCancellationRequested)
+        {
+            role.End(); // its waits must not depend on the coordinator
+            await _order!.ResolveLeadAsync(stop).ConfigureAwait(false);
+            role.IsOver = !_order.Fits(role);
+        }
         return role.IsOver && !stop.IsCancellationRequested;
 
         Task WorkAsync(CancellationToken token) => role.Runner?.RunAsync(job, token) ?? role.Link!.RunAsync(job, token);
 
         async ValueTask OverAsync(CancellationToken token)
         {
-            await _order!.WaitAsync(() => role.IsOver || _order.IsOrdered != role.IsOrdered, token).ConfigureAwait(false);
+            await _order!.OutdatedAsync(role, token).ConfigureAwait(false);
             role.IsOver = true;
         }
     }
+
+    /// <summary>Whether a lead that this process has not heard of may have fenced the runner, instead of a later owner.</summary>
+    private bool MayHaveLostLead(RunnerRole role) => _order is not null && _site.Source!.IsSpread && !_site.Journal.IsStopped
+        && role is { IsOver: false, Lead.IsStored: false, Runner.Status.Code: ErrorCode.StaleEpoch };
 
     /// <summary>The old role ends last, so that its waits find the new one.</summary>
     private void ReplaceRole(bool isPlanned)
@@ -198,20 +213,22 @@ internal sealed class RunnerJob : IAsyncDisposable
     private RunnerRole NewRole(RunnerRole? previous)
     {
         var isOrdered = _build.IsAtomic || _order is { IsOrdered: true };
-        var leads = isOrdered && Partition == OrderedSource.Lead;
-        var setup = _site.SetupOf(_build, leads, ChooseAsync);
-        var parked = previous?.Parked;
+        var lead = !isOrdered ? null : _order is null ? BuildLead.Default : _order.Lead;
+        var leads = lead?.Partition == Partition;
+        var setup = _site.SetupOf(_build, leads ? lead : null, ChooseAsync);
+        var parked = leads ? previous?.Parked : null;
         if (leads && _order is { Rule.StopsAsAWhole: false })
-            parked ??= new ParkedPartitions(_build.Writer, _site.Feed.Epoch, Context, Restart);
+            parked ??= new ParkedPartitions(_build.Writer, setup.ClaimOn(_site.Feed), Context, Restart);
         var batches = leads ? new OrderedBatches(setup, _site.Journal, _site.Source!, _order, parked)
-            : isOrdered ? null
-            : _site.Alone(setup);
+            : lead is null ? _site.Alone(setup)
+            : null;
         return new RunnerRole
         {
             Setup = setup,
             IsOrdered = isOrdered,
+            Lead = lead,
             Runner = batches is null ? null : new ProjectionRunner(batches),
-            Link = batches is null ? new RemoteLead(_build.Writer, _build.IsStandIn, _site, Handle) : null,
+            Link = batches is null ? new RemoteLead(_build.Writer, _build.IsStandIn, lead!, _site, Handle) : null,
             Parked = parked,
             HadCaughtUp = previous is not null && Handle.HasCaughtUp(this),
         };
@@ -224,7 +241,7 @@ internal sealed class RunnerJob : IAsyncDisposable
         if (_order is null)
             return;
         await _order.ChooseAsync(_site.Journal, _site.Source!, stop).ConfigureAwait(false);
-        await _order.WaitAsync(() => _order.IsOrdered == _role.IsOrdered, stop).ConfigureAwait(false);
+        await _order.WaitAsync(() => _role is { LacksLead: false } role && _order.Fits(role), stop).ConfigureAwait(false);
     }
 
     private void Restart()

@@ -26,6 +26,9 @@ internal interface IRunningBuilds
     /// <summary>False too while the read models are not open.</summary>
     bool IsAtomic(string projection);
 
+    /// <inheritdoc cref="LeadRpc"/>
+    PartitionId LeadOf(string projection);
+
     /// <inheritdoc cref="TurnRpc"/>
     ValueTask<SequenceNumber> FinishedAsync(PartitionId partition, TurnCall call, SequenceBound bound, CancellationToken cancellationToken);
 

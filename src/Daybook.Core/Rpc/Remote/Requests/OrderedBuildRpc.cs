@@ -46,33 +46,19 @@ internal sealed class OrderedBuildRpc(PartitionId lead, BuildCall call) : RpcReq
         return ((IRunningBuilds)owner.Projections).CarryOutAsync(call, cancellationToken);
     }
 
-    public override ProjectionStatus? ReadResponse(ref RecordDecoder decoder) => decoder.AtEnd ? null : new()
+    public override ProjectionStatus? ReadResponse(ref RecordDecoder decoder)
     {
-        Projection = call.Projection, Build = call.Build, Partition = call.Position.Partition,
-        Epoch = new(decoder.ReadVarint()), Checkpoint = new(decoder.ReadVarint()), Head = new(decoder.ReadVarint()),
-        State = (ProjectionState)decoder.ReadCount(), Order = (ProjectionOrder)decoder.ReadCount(),
-        FailedAttempts = decoder.ReadCount(), Skipped = decoder.ReadCount(),
-        IsOverdue = decoder.ReadCount() == 1, HasLeftOrder = decoder.ReadCount() == 1,
-        Code = decoder.ReadCount() is > 0 and var code ? (ErrorCode)(code - 1) : null,
-        Error = decoder.ReadText() is [_, ..] error ? error : null,
-        ParkedAt = decoder.AtEnd ? null : SentEvent.Read(ref decoder, call.Position.Partition, decoder.ReadStream()),
-    };
+        if (decoder.AtEnd)
+            return null;
+        var status = SentBuildStatus.Read(ref decoder, call.Projection, call.Build, call.Position.Partition);
+        return decoder.AtEnd ? status : SentBuildStatus.ReadParked(ref decoder, status);
+    }
 
     protected override void WriteResponse(RecordEncoder encoder, ProjectionStatus? response)
     {
-        if (response is not { } s)
-            return;
-        ReadOnlySpan<long> numbers =
-        [
-            s.Epoch.Value, s.Checkpoint.Value, s.Head.Value, (int)s.State, (int)s.Order, s.FailedAttempts, s.Skipped,
-            s.IsOverdue ? 1 : 0, s.HasLeftOrder ? 1 : 0, ((int?)s.Code + 1) ?? 0,
-        ];
-        foreach (var number in numbers)
-            encoder.WriteVarint(number);
-        encoder.WriteText(s.Error ?? "");
-        if (s.ParkedAt is not { } parked)
-            return;
-        encoder.WriteText(parked.Stream.Value);
-        SentEvent.Write(encoder, parked);
+        if (response is not null)
+            SentBuildStatus.Write(encoder, response);
+        if (response?.ParkedAt is { } parked)
+            SentBuildStatus.WriteParked(encoder, parked);
     }
 }

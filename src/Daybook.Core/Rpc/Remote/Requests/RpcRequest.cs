@@ -38,8 +38,10 @@ internal enum RpcKind : byte
     Branch = 37,
     OwnerBounds = 38,
     Heads = 39,
+    Lead = 40,
     AsOf = 41,
     DatedRecords = 42,
+    BuildStatuses = 43,
     Query = 47,
 }
 

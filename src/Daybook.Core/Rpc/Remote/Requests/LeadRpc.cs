@@ -1,0 +1,24 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Asks any owner which partition leads the ordered builds of a projection. It responds with 0 if it knows no other.</summary>
+internal sealed class LeadRpc(PartitionId partition, string projection) : RpcRequest<PartitionId>(RpcKind.Lead, partition)
+{
+    public override bool Writes => false;
+
+    public static LeadRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteText(projection);
+    }
+
+    public override ValueTask<PartitionId> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        new(((IRunningBuilds)owner.Projections).LeadOf(projection));
+
+    public override PartitionId ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadCount());
+
+    protected override void WriteResponse(RecordEncoder encoder, PartitionId response) => encoder.WriteVarint(response.Value);
+}
