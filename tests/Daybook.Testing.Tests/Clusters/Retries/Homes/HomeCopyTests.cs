@@ -45,6 +45,19 @@ public sealed class HomeCopyTests : IDisposable
         await RetryAsync(copied);
     }
 
+    [Fact]
+    public async Task Import_ends_the_period()
+    {
+        await using (var book = await OpenAsync("book", Partitions))
+            Assert.Equal(ClaimState.Always, await StateOfAsync(book));
+        var builder = new DaybookBuilder().UseEmbedded(_folder["book"]).Configure(options => options.Partitions = Partitions);
+        await using var stored = await builder.Setup.OpenForImportAsync(default);
+
+        await stored.ImportAsync([], [], CancellationToken.None);
+
+        Assert.Equal(ClaimState.Off, (await stored.ReadClaimPeriodAsync(default))?.State);
+    }
+
     public void Dispose()
     {
         _networks.ForEach(network => network.Dispose());

@@ -54,6 +54,47 @@ public sealed class HomeRuleTests
         Assert.Equal(1, home.Claims);
     });
 
+    [Fact]
+    public void J5_latest_claim_counts_outside_the_window_and_after_a_crash_of_the_home() => new HomeCluster().Run(0, async home =>
+    {
+        await home.PlaceAsync();
+        var id = home.NewId(Home);
+        var release = await home.HoldAsync(id, partition: 0);
+        await home.SendAsync(id, partition: 1);
+        await home.FillWindowAsync(Home);
+        home.Nodes[Home].Crash();
+        home.Nodes[Home].Heal();
+        await home.PlaceAsync();
+        home.AskedClaimants.Clear();
+
+        await home.SendAsync(id, partition: 3);
+
+        Assert.Equal([0, 1], home.AskedClaimants);
+        await release();
+    });
+
+    [Fact]
+    public void Probe_finds_the_outcome_in_another_partition_and_leaves_no_claim() => new HomeCluster().Run(0, async home =>
+    {
+        await home.PlaceAsync();
+        var id = home.NewId(Home);
+        var book = home.Nodes[1].Book!;
+        var buyer = Enumerable.Range(0, 100).Select(key => StreamId.For("buyer", $"{key}"))
+            .First(each => book.Node.PartitionOf(each).Value == 1);
+        Assert.Null(await ProbeAsync());
+
+        var first = Assert.IsType<Outcome.Accepted>(await home.SendAsync(id, partition: 0));
+
+        Assert.Empty(home.AskedClaimants);
+        Assert.Equal(first.Position, Assert.IsType<Outcome.Accepted>(await ProbeAsync()).Position);
+
+        async Task<Outcome?> ProbeAsync()
+        {
+            var options = new CommandOptions { IsRebuilt = true, Receipt = new(1, null) };
+            return RetryProbe.OutcomeIn(await book.Client.Partitions.SendAsync(new RetryProbe(buyer, id, options, 0, "", false)));
+        }
+    });
+
     private static void Run(int seed, HomeOmission rule, HomeOmission omission)
     {
         var quiet = new HomeCluster().Settings;

@@ -33,6 +33,17 @@ public sealed class HomeTransitionTests
     });
 
     [Fact]
+    public void Program_without_the_edition_only_surveys() => new HomeCluster { IsInEdition = _ => false }.Run(0, async home =>
+    {
+        await home.PlaceAsync();
+
+        Assert.True(await home.SurveysAsync());
+
+        Assert.Equal(0, home.Claims);
+        Assert.Null(await home.Nodes[0].Node!.Stores!.ReadClaimPeriodAsync(default));
+    });
+
+    [Fact]
     public void J5_upgrade_claims_only_from_the_new_level_on() => new HomeCluster { Level = BookLevels.V05 }.Run(0, async home =>
     {
         await home.PlaceAsync();
