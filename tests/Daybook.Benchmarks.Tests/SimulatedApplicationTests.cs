@@ -16,8 +16,8 @@ public sealed class SimulatedApplicationTests(ITestOutputHelper output)
     /// </summary>
     [Theory]
     // partitions; idle frames and letters a minute; letters and writes for a lone deposit; writes a second; slow creations; moves
-    [InlineData(16, 3_200, 3_200, 22, 9, 16, 1, 5)]
-    [InlineData(48, 5_100, 5_100, 34, 10, 24, 1, 14)]
+    [InlineData(16, 3_200, 3_200, 22, 9, 16, 0.55, 5)]
+    [InlineData(48, 5_100, 5_100, 34, 10, 24, 0.55, 14)]
     public void Counts_stay_within_their_bounds(
         int partitions, int idleFrames, int idleLetters, int loneLetters, int loneWrites, int writes, double slowCreations, int moves)
     {
@@ -32,6 +32,16 @@ public sealed class SimulatedApplicationTests(ITestOutputHelper output)
             () => Assert.InRange(counts.CoordinatorWritesPerSecond.Values.Sum(), 1, writes),
             () => Assert.InRange(counts.SlowCreations, 0.01, slowCreations),
             () => Assert.InRange(counts.MovedAtJoin, 1, moves));
+    }
+
+    /// <summary>A new account needs only its own partition and the home of its id.</summary>
+    [Fact]
+    public void Dead_silo_of_twelve_slows_at_most_a_quarter_of_the_creations()
+    {
+        var share = ApplicationCounts.MeasureSlowCreations(s_small with { Nodes = 12, Partitions = 96 });
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{share}"));
+
+        Assert.InRange(share, 0.01, 0.25);
     }
 
     /// <summary>Every work item costs the same here, instead of what it takes on this machine.</summary>

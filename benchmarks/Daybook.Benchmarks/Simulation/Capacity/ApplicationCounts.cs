@@ -8,7 +8,7 @@ internal sealed record ApplicationCounts
 {
     private const int LoneDeposits = 5;
     private const int CommandsPerSecond = 50;
-    private const int CreationsPerSecond = 10;
+    private const int CreationsPerSecond = 40;
 
     /// <summary>Lets the checkpoints of earlier commands be written, so that they are not counted for later ones.</summary>
     private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(10);
@@ -57,6 +57,9 @@ internal sealed record ApplicationCounts
             MovedAtJoin = await JoinAsync(cluster),
         };
     });
+
+    /// <summary>Measures only <see cref="SlowCreations"/>.</summary>
+    public static double MeasureSlowCreations(BenchmarkArguments arguments) => SiloCluster.Run(arguments, KillAsync);
 
     private static async Task SendLoneDepositsAsync(SiloCluster cluster, ClubCallers callers)
     {
