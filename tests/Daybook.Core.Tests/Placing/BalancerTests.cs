@@ -64,6 +64,53 @@ public sealed class BalancerTests(ITestOutputHelper output)
         static int OfLead(Assignment assignment) => CountOf(assignment, assignment.AddressOf(0));
     }
 
+    [Theory, InlineData(8, 3), InlineData(12, 20), InlineData(96, 20), InlineData(384, 20), InlineData(384, 100)]
+    public void O7_builds_are_spread_evenly_and_move_only_with_a_silo_that_joins_or_leaves(int partitions, int builds)
+    {
+        var random = new Random(partitions + builds);
+        int[] leads = [.. Enumerable.Range(0, builds).Select(build => build % partitions)];
+        List<string> silos = [Silo(0)];
+        var last = Adapt(Assignment.Hashed(partitions, [.. silos], s_unmoved), silos, leads);
+        for (var step = 1; step < 120; step++)
+        {
+            var joins = silos.Count == 1 || random.Next(10) < (step < 80 ? 8 : 1);
+            var silo = joins ? Silo(step) : silos[random.Next(silos.Count)];
+            silos = joins ? [.. silos, silo] : [.. silos.Except([silo])];
+
+            var next = Adapt(last, silos, leads);
+
+            var share = (builds + silos.Count - 1) / silos.Count;
+            Assert.InRange(leads.CountBy(next.AddressOf).Max(each => each.Value), share, builds <= partitions ? share : share + 1);
+            var moved = leads.Where(lead => last.AddressOf(lead) != next.AddressOf(lead));
+            Assert.True(builds > partitions || moved.All(lead => (joins ? next : last).AddressOf(lead) == silo));
+            Assert.Equal(Math.Min(partitions, silos.Count), next.Places.Distinct().Count());
+            Assert.Equal(next.Digest(), Adapt(next, silos.OrderBy(_ => random.Next()), leads).Digest());
+            var must = joins ? CountOf(next, silo) : CountOf(last, silo);
+            Assert.InRange(Moves(last, next), must, Math.Max(1.5 * must, must + 1));
+            last = next;
+        }
+    }
+
+    [Fact]
+    public void Silo_with_one_more_build_gets_fewer_partitions()
+    {
+        int[] leads = [.. Enumerable.Range(0, 20)];
+
+        var assignment = Adapt(Grown(96, 12, leads: []), Silos(12), leads);
+
+        var counts = leads.CountBy(assignment.AddressOf).ToLookup(each => each.Value, each => CountOf(assignment, each.Key));
+        Assert.Equal(8, counts[2].Count());
+        Assert.All(counts[2], count => Assert.InRange(count, 7, 8));
+        Assert.All(counts[1], count => Assert.InRange(count, 9, 10));
+    }
+
+    [Fact]
+    public void Reports_of_silos_with_different_projections_are_combined()
+    {
+        Assert.Equal([0, 0, 1, 2], BuildLeads.Combine([[0, 1], null, [0, 0, 2]], last: [7]).Order());
+        Assert.Equal([7], BuildLeads.Combine([null], last: [7]));
+    }
+
     [Theory, InlineData(8, 6), InlineData(64, 10), InlineData(384, 47), InlineData(384, 48)]
     public void First_assignment_moves_only_what_hashing_left_uneven(int partitions, int count)
     {

@@ -4,7 +4,7 @@ using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Tests.Records;
 
-/// <summary>Pins the requests for all bounds and all new records of a process, which level 0.6.0 adds.</summary>
+/// <summary>Pins the requests for all bounds and all new records of a process, and those about leads, which level 0.6.0 adds.</summary>
 public sealed class ProcessRequestBytesTests
 {
     private readonly OwnerBoundsRpc _request = new(new(3), new(2, 9));
@@ -40,6 +40,33 @@ public sealed class ProcessRequestBytesTests
         Assert.True(decoder.AtEnd);
         Assert.Equal((9L, 8L), (found[new(3)].Head.Value, found[new(3)].Batch!.Next.Value));
         Assert.Equal(new OwnedSteps(new(1), null), found[new(7)]);
+    }
+
+    [Fact]
+    public void Request_for_a_lead_keeps_its_kind_and_arguments()
+    {
+        var request = new LeadRpc(new(3), "ab");
+        using var encoder = new RecordEncoder();
+
+        request.Write(encoder);
+
+        Assert.Equal("40 03026162", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
+        var response = new RecordDecoder([5]);
+        Assert.Equal(new PartitionId(5), request.ReadResponse(ref response));
+    }
+
+    [Fact]
+    public void Request_for_statuses_keeps_its_form_and_that_of_its_response()
+    {
+        var request = new BuildStatusesRpc(new(3), new("ab", 2), 1, [new(4), new(7)]);
+        using var encoder = new RecordEncoder();
+
+        request.Write(encoder);
+
+        Assert.Equal("43 0302616202010407", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
+        var response = new RecordDecoder(Convert.FromHexString("09050600000000000000" + "0000" + "09010200000000000000" + "0000"));
+        Assert.Equal([(4, 5L), (7, 1L)], request.ReadResponse(ref response).Select(each => (each.Partition.Value, each.Checkpoint.Value)));
+        Assert.True(response.AtEnd);
     }
 
     [Fact]

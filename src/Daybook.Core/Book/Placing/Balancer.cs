@@ -6,8 +6,8 @@ namespace Daybook;
 /// </summary>
 internal sealed class Balancer
 {
-    /// <summary>A build counts as a quarter of an equal share. With more, a lead's successor could not shed the difference within the
-    /// limit on moves.</summary>
+    /// <summary>One build, or a silo's share of them if that is more, counts as a quarter of an equal share of partitions. With more,
+    /// silos could not make up for builds that come or go within the limit on moves.</summary>
     private const int BuildsPerShare = 4;
 
     /// <summary>For this many moves that are needed, one more may relieve a silo that runs builds.</summary>
@@ -35,7 +35,7 @@ internal sealed class Balancer
         _places = new Silo?[last.Places.Length];
         _leads = leads;
         _builds = leads.CountBy(partition => partition).ToDictionary();
-        _partitionLoad = BuildsPerShare * _silos.Length;
+        _partitionLoad = BuildsPerShare * Math.Max(_silos.Length, leads.Length);
         _buildLoad = _places.Length;
         Keep(moved);
         PlaceLeads();
