@@ -16,8 +16,8 @@ public sealed class SimulatedApplicationTests(ITestOutputHelper output)
     /// </summary>
     [Theory]
     // partitions; idle frames and letters a minute; letters and writes for a lone deposit; writes a second; slow creations; moves
-    [InlineData(16, 3_200, 3_200, 22, 9, 16, 0.55, 5)]
-    [InlineData(48, 5_100, 5_100, 34, 10, 24, 0.55, 14)]
+    [InlineData(16, 2_500, 2_500, 25, 9, 16, 0.55, 5)]
+    [InlineData(48, 2_500, 2_500, 25, 10, 24, 0.55, 14)]
     public void Counts_stay_within_their_bounds(
         int partitions, int idleFrames, int idleLetters, int loneLetters, int loneWrites, int writes, double slowCreations, int moves)
     {

@@ -37,7 +37,7 @@ public sealed class HomeRuleTests
         var first = Assert.IsType<Outcome.Accepted>(await home.SendAsync(id, partition: 0));
         await home.SendAsync(id, partition: 0);
         Assert.Empty(home.AskedClaimants);
-        foreach (var partition in new[] { 1, 2, 3 })
+        foreach (var partition in Enumerable.Range(1, 3))
             Assert.Equal(first.Position, Assert.IsType<Outcome.Accepted>(await home.SendAsync(id, partition)).Position);
 
         Assert.Equal([0, 0, 0], home.AskedClaimants);

@@ -159,7 +159,7 @@ public sealed class HomeTransitionTests
         return ids;
     }
 
-    private static Task RetryEverywhereAsync(HomeCluster home, List<CommandId> ids) =>
+    private static Task<Outcome[]> RetryEverywhereAsync(HomeCluster home, List<CommandId> ids) =>
         Task.WhenAll(ids.SelectMany(_ => Enumerable.Range(0, home.Nodes.Count), (id, partition) => home.SendAsync(id, partition)));
 
     private static async Task ExpectSurveyForOnePeriodAsync(HomeCluster home)
