@@ -25,15 +25,15 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
     {
         cancellationToken.ThrowIfCancellationRequested();
         var selection = reader.SelectionOf(filter);
-        var record = new SubscriptionRecord(partitions, name);
+        var member = scheduler.NewId().ToString("N");
+        var record = new SubscriptionRecord(partitions, name) { Member = member };
         var found = await record.ReadAsync(cancellationToken).ConfigureAwait(false);
 
         // An existing subscription cannot change its filter.
         await FilterNames.CheckAsync(reader, filter, mayFail: found is null, cancellationToken).ConfigureAwait(false);
         var position = found?.Position ?? (await reader.StartOfAsync(from, selection, cancellationToken).ConfigureAwait(false)).ToString();
         var handover = new Handover(scheduler, time);
-        var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
-            scheduler, time)
+        var context = new SubscriptionContext(member, record, reader, filter ?? new EventFilter(), handover, scheduler, time)
         {
             IsObserved = IsObserved, Parked = new ParkedEvents(record, partitions), Jobs = Jobs ?? new(scheduler, time),
             Closing = feeds.Closing.Token,

@@ -19,6 +19,9 @@ internal sealed class SubscriptionRecord
 
     public string Name { get; }
 
+    /// <summary>The id of the subscriber that writes; null for any other writer.</summary>
+    public string? Member { get; init; }
+
     public async ValueTask<SubscriptionState?> ReadAsync(CancellationToken cancellationToken) =>
         await _records.RecordAsync(Name, null, cancellationToken).ConfigureAwait(false) is { } found ? SubscriptionState.Parse(found)
             : null;
@@ -38,9 +41,15 @@ internal sealed class SubscriptionRecord
             if (changed is null || ReferenceEquals(changed, found))
                 return found;
             var bytes = changed.ToBytes();
-            record = await _records.RecordAsync(Name, new RecordChange(bytes, record?.Version), cancellationToken).ConfigureAwait(false);
+            var write = new RecordChange(bytes, record?.Version)
+            {
+                Partitions = Member is null ? null : HeldIn(found).Union(HeldIn(changed)),
+            };
+            record = await _records.RecordAsync(Name, write, cancellationToken).ConfigureAwait(false);
             if (record is not null && record.Value.Span.SequenceEqual(bytes))
                 return changed;
         }
     }
+
+    private IEnumerable<int> HeldIn(SubscriptionState? state) => state?.Find(Member!)?.Partitions ?? [];
 }

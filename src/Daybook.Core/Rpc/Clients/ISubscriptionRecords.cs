@@ -17,7 +17,12 @@ internal interface ISubscriptionRecords
 /// <summary>A change of a record.</summary>
 /// <param name="Value">What it shall hold.</param>
 /// <param name="Version">The version that was read; null when there was none.</param>
-internal sealed record RecordChange(ReadOnlyMemory<byte> Value, long? Version);
+internal sealed record RecordChange(ReadOnlyMemory<byte> Value, long? Version)
+{
+    /// <summary>The partitions whose progress the writer reports; null for all. It is not sent to other processes, because all clients of
+    /// silos write a subscription through the same one.</summary>
+    public IEnumerable<int>? Partitions { get; init; }
+}
 
 /// <summary>The records in the coordination store of the book.</summary>
 internal sealed class SubscriptionRecords(
@@ -43,7 +48,7 @@ internal sealed class SubscriptionRecords(
             {
                 var written = await book.WriteSubscriptionAsync(name, change.Value, change.Version, cancellationToken)
                     .ConfigureAwait(false);
-                await history.NoteAsync(book.Progress, name, written, change.Version is null, cancellationToken).ConfigureAwait(false);
+                await history.NoteAsync(book.Progress, name, written, change, cancellationToken).ConfigureAwait(false);
                 return written;
             }
         }

@@ -8,7 +8,7 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>
 /// Notes when subscriptions reach their positions, so that a restore can rewind them. Subscribers write their record every few seconds
-/// even while idle, so progress that is put off is noted with a later write.
+/// even while idle, so progress that is put off is noted with a later write. Each subscriber notes only the partitions that it holds.
 /// </summary>
 internal sealed partial class SubscriptionHistory(ILogger logger, TimeProvider time)
 {
@@ -25,18 +25,22 @@ internal sealed partial class SubscriptionHistory(ILogger logger, TimeProvider t
     /// <param name="progress">Where the history goes.</param>
     /// <param name="name">The subscription.</param>
     /// <param name="record">Its record.</param>
-    /// <param name="isNew">Whether this write has created it.</param>
+    /// <param name="change">The write.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async ValueTask NoteAsync(
-        ProgressRecords progress, string name, CoordinationRecord record, bool isNew, CancellationToken cancellationToken)
+        ProgressRecords progress, string name, CoordinationRecord record, RecordChange change, CancellationToken cancellationToken)
     {
         try
         {
             var (state, consumer) = (SubscriptionState.Parse(record), ProgressRecords.OfSubscription(name));
             var places = BookPosition.Parse(state.Position).Places.ToArray();
-            for (var i = 0; isNew && i < places.Length; i++)
+            for (var i = 0; change.Version is null && i < places.Length; i++)
                 _starts[(consumer, i)] = places[i].Next;
-            var due = Enumerable.Range(0, places.Length).Where(i => IsDue((consumer, i), places[i].Next, state.Members.Count == 0))
+            var reported = change.Partitions?.ToHashSet();
+            var held = state.Members.SelectMany(member => member.Partitions).ToHashSet();
+            var due = Enumerable.Range(0, places.Length)
+                .Where(i => _starts.ContainsKey((consumer, i))
+                    || (reported?.Contains(i) != false && IsDue((consumer, i), places[i].Next, held.Contains(i))))
                 .OrderBy(i => _noted.GetValueOrDefault((consumer, i))?.Timestamp).Take(MostWrites);
             await Task.WhenAll([.. due.Select(i => WriteAsync(progress, (consumer, i), places[i].Next, cancellationToken))])
                 .ConfigureAwait(false);
@@ -49,9 +53,10 @@ internal sealed partial class SubscriptionHistory(ILogger logger, TimeProvider t
         }
     }
 
-    private bool IsDue((string, int) key, JournalOffset next, bool hasEnded) =>
-        _starts.ContainsKey(key) || !_noted.TryGetValue(key, out var noted)
-        || (noted.Next < next && (hasEnded || time.GetElapsedTime(noted.Timestamp) >= s_interval));
+    /// <summary>The progress of a partition without a holder is not put off, because no later write may report it.</summary>
+    private bool IsDue((string, int) key, JournalOffset next, bool isHeld) =>
+        !_noted.TryGetValue(key, out var noted)
+        || (noted.Next < next && (!isHeld || time.GetElapsedTime(noted.Timestamp) >= s_interval));
 
     /// <summary>A start has the time 0, which tells a restore that the subscription never needed earlier events.</summary>
     private async Task WriteAsync(
