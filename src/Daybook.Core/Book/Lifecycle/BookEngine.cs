@@ -32,7 +32,7 @@ internal sealed class BookEngine
             new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
         _agreement = new BookAgreement(plan.Agree, Storage);
         Level = new CurrentLevel(Storage, scheduler);
-        _leads = new ProjectionLeads(Storage, Level, options.Partitions, isSpread: Network is { HasOneOwner: false }, scheduler);
+        _leads = new ProjectionLeads(Storage, Level, options.Partitions, plan.IsSpread, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
         Ids = new IdChecks(plan, Storage, Level);
         Progress = Parts.Own(new BookProgress(Storage, plan.Jobs, plan.Logger)
@@ -118,7 +118,7 @@ internal sealed class BookEngine
 
     public DeployWatch Deploys { get; }
 
-    private ReadModelSite Site => new(() => Plan.Options.Partitions, IsSpread: Network is { HasOneOwner: false })
+    private ReadModelSite Site => new(() => Plan.Options.Partitions, Plan.IsSpread)
     {
         Level = () => Storage.Value is null ? null : Level.Value,
         Leads = _leads,

@@ -59,7 +59,7 @@ internal static partial class BookFactory
         {
             if (plan.Seams.Network?.ListensAt is { } address)
                 storage.Advertise(address);
-            if (plan.Seams.Network is { HasOneOwner: false })
+            if (plan.IsSpread)
                 await MixedCluster.RefuseAsync(storage, cancellationToken).ConfigureAwait(false);
             await new BookAdmission(storage, plan).AdmitProcessAsync(cancellationToken).ConfigureAwait(false);
             if (plan.ClaimsIds)

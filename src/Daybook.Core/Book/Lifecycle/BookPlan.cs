@@ -57,11 +57,14 @@ internal sealed record BookPlan
 
     /// <summary>What each partition in this process gets of the budget.</summary>
     public ProcessMemory PartitionMemory =>
-        field ??= new(Memory, LimitsFor, Options.Partitions, isSpread: Seams.Network is { HasOneOwner: false });
+        field ??= new(Memory, LimitsFor, Options.Partitions, IsSpread);
+
+    /// <summary>Whether several processes own partitions at the same time.</summary>
+    public bool IsSpread => Seams.Network is { HasOneOwner: false };
 
     /// <summary>Whether this process claims command ids at their homes, once the book has the level. It follows the model that the process
     /// starts with.</summary>
-    public bool ClaimsIds => _claimsIds ??= Map.Count > 1 && Seams.Network is { HasOneOwner: false } && Models.Now.Edition.ClaimsIds;
+    public bool ClaimsIds => _claimsIds ??= Map.Count > 1 && IsSpread && Models.Now.Edition.ClaimsIds;
 
     /// <summary>The sizes that partitions keep to at this moment.</summary>
     public PartitionLimits Limits => PartitionMemory.Now.Limits;

@@ -19,10 +19,9 @@ internal sealed class IdChecks
         _storage = storage;
         _level = level;
         var scope = plan.Options.CommandIdScope;
-        var isSpread = plan.Seams.Network is { HasOneOwner: false };
-        if (plan.Map.Count == 1 || (!isSpread && scope == CommandIdScope.Partition))
+        if (plan.Map.Count == 1 || (!plan.IsSpread && scope == CommandIdScope.Partition))
             return;
-        Directory = new IdDirectory(plan.Map, scope, isSpread)
+        Directory = new IdDirectory(plan.Map, scope, plan.IsSpread)
         {
             Period = plan.ClaimsIds ? new KnownPeriod(storage, level, plan.Options.CommandRetention, plan.Scheduler, plan.Time) : null,
         };

@@ -5,8 +5,11 @@ namespace Daybook.Core.Log;
 /// <param name="Steps">The records that store, commit or abort events, in order.</param>
 internal sealed record StepBatch(JournalOffset Next, IReadOnlyList<JournalStep> Steps)
 {
-    /// <summary>Computes the <see cref="EventWeight"/> of its events.</summary>
-    public long Weight => Steps.Sum(static step => EventWeight.Of(step.Events));
+    /// <summary>The records that store, commit or abort events, in order.</summary>
+    public IReadOnlyList<JournalStep> Steps { get; } = Steps;
+
+    /// <summary>The <see cref="EventWeight"/> of its events.</summary>
+    public long Weight { get; } = Steps.Sum(static step => EventWeight.Of(step.Events));
 }
 
 /// <summary>A record that stores, commits or aborts events.</summary>

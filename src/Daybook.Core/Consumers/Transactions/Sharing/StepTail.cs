@@ -104,7 +104,6 @@ internal sealed class StepTail(PartitionId partition, MemoryHolder memory, Sched
     /// <param name="lastReader">The number of the last reader that had joined before the records were read.</param>
     public void Add(JournalOffset from, StepBatch batch, JournalOffset head, long lastReader)
     {
-        var bytes = batch.Weight;
         lock (_lock)
         {
             _failures = 0;
@@ -112,7 +111,7 @@ internal sealed class StepTail(PartitionId partition, MemoryHolder memory, Sched
             if (batch.Next == from && from == _end)
                 return;
             if (from == _end && _readers.Count > 0)
-                Append(new Chunk(from, batch, bytes, lastReader));
+                Append(new Chunk(from, batch, lastReader));
         }
         Wake();
     }
@@ -151,7 +150,7 @@ internal sealed class StepTail(PartitionId partition, MemoryHolder memory, Sched
         if (_readers.Count > 1)
             SharedBodies.Enable(chunk.Batch);
         _chunks.Enqueue(chunk);
-        _bytes += chunk.Bytes;
+        _bytes += chunk.Batch.Weight;
         _end = chunk.Batch.Next;
         Trim();
     }
@@ -204,12 +203,12 @@ internal sealed class StepTail(PartitionId partition, MemoryHolder memory, Sched
             fastest = next > fastest ? next : fastest;
         }
         while (_chunks.TryPeek(out var oldest) && (oldest.Batch.Next <= slowest || (IsFull && oldest.Batch.Next <= fastest)))
-            _bytes -= _chunks.Dequeue().Bytes;
+            _bytes -= _chunks.Dequeue().Batch.Weight;
         if (_grant.Bytes != _bytes)
             _grant.Resize(_bytes);
     }
 
-    private sealed record Chunk(JournalOffset From, StepBatch Batch, long Bytes, long LastReader);
+    private sealed record Chunk(JournalOffset From, StepBatch Batch, long LastReader);
 }
 
 /// <summary>How a reader of a <see cref="StepTail"/> continues. With neither value, it reads records that exist by itself.</summary>
