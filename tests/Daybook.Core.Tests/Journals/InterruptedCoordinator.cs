@@ -14,8 +14,12 @@ internal sealed class InterruptedCoordinator(ICoordinator inner) : ICoordinator
 
     public Func<Task> BeforeRead { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Called with the key of each read.</summary>
+    public Action<string>? OnRead { get; set; }
+
     public async ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default)
     {
+        OnRead?.Invoke(key);
         await BeforeRead();
         return await inner.ReadAsync(key, cancellationToken);
     }
