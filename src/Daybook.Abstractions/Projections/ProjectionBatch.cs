@@ -30,6 +30,9 @@ public sealed record ProjectionBatch(
     /// <summary>Whether it has events of all partitions, for code that expects those of one.</summary>
     internal bool NeedsSplitting { get; init; }
 
+    /// <summary>Whether its events may be applied to different documents at the same time.</summary>
+    internal bool FoldsConcurrently { get; init; }
+
     /// <summary>The batches for a projection's own code: itself, or each sequence of events of one partition.</summary>
     internal IEnumerable<ProjectionBatch> Parts()
     {

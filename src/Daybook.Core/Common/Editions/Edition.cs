@@ -21,6 +21,9 @@ internal readonly record struct Edition(int Number)
     /// <summary>For a projection: the start fails if the build cannot have its order.</summary>
     public bool RequiresOrder => Number >= 1;
 
+    /// <summary>For a projection: an ordered build may apply events to different documents at the same time.</summary>
+    public bool FoldsConcurrently => Number >= 1;
+
     /// <summary>For a handler: a timer whose key is ambiguous is refused.</summary>
     public bool RefusesAmbiguousTimers => Number >= 1;
 

@@ -37,6 +37,31 @@ internal static class BatchDecoder
         return decoded;
     }
 
+    /// <summary>The same for the merged events of an ordered build, of which many are decoded on several threads.</summary>
+    internal static DecodedBatch DecodeMerged(
+        List<RecordedEvent> events, string projection, ProjectionRunnerContext context, Func<RecordedEvent, bool> skips)
+    {
+        var count = context.HasThreads ? ConcurrentParts.CountFor(events.Count) : 1;
+        if (count == 1)
+            return DecodeAll(events);
+        var parts = new DecodedBatch[count];
+        ConcurrentParts.Run(count, part => parts[part] = DecodeAll(events[StartOf(part)..StartOf(part + 1)]));
+        var whole = new DecodedBatch(default, default, new List<ProjectedEvent>(events.Count));
+        foreach (var part in parts)
+        {
+            whole.Events.AddRange(part.Events);
+            whole.Skipped.AddRange(part.Skipped);
+            if (part.Poison is not null)
+                return whole with { Poison = part.Poison };
+        }
+        return whole;
+
+        int StartOf(int part) => (int)((long)events.Count * part / count);
+
+        DecodedBatch DecodeAll(List<RecordedEvent> some) =>
+            Decode(new(default, default, some), default, projection, context.Decoder, skips, static _ => false);
+    }
+
     /// <summary>The part of decoded events that lies before an offset; records are never split.</summary>
     internal static IReadOnlyList<ProjectedEvent> Before(List<ProjectedEvent> events, JournalOffset limit)
     {

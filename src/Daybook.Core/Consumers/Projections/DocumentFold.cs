@@ -31,6 +31,7 @@ public sealed partial class DocumentFold<TDocument>(
     private readonly List<string> _deleted = [];
     private readonly List<ProjectedEvent>? _unplanned = projection is ILookupProjection<TDocument> ? [] : null;
     private ILookup<DocumentSlot<TDocument>, int>? _eventsBySlot;
+    private bool _isConcurrent;
     private int _mostKeys;
     private int _planned;
     private int _lastSlots;
@@ -92,6 +93,7 @@ public sealed partial class DocumentFold<TDocument>(
         _events.Clear();
         _touches.Clear();
         (_eventsBySlot, _mostKeys) = (null, 0);
+        _isConcurrent = batch.FoldsConcurrently;
         _events.EnsureCapacity(batch.Events.Count);
         _touches.EnsureCapacity(batch.Events.Count);
         _slots.EnsureCapacity(Math.Min(_lastSlots, batch.Events.Count));
@@ -114,11 +116,18 @@ public sealed partial class DocumentFold<TDocument>(
     }
 
     /// <summary>Applies the events that were passed to <see cref="Plan"/> to the loaded documents, in order.</summary>
+    /// <remarks>For a projection in the edition, it may fold different documents on different threads. All have ended when it returns.
+    /// </remarks>
     /// <exception cref="PoisonEventException">The projection threw, or returned a document that cannot be stored.</exception>
     public void Apply()
     {
         if (HasLookups)
             throw DocumentLookups.Unsupported();
+        if (_isConcurrent && ConcurrentParts.CountFor(_touches.Count) is > 1 and var parts)
+        {
+            ApplyInParts(parts);
+            return;
+        }
         for (var (index, touch) = (0, 0); index < _events.Count; index++)
         {
             for (; touch < _events[index].End; touch++)
@@ -224,7 +233,7 @@ public sealed partial class DocumentFold<TDocument>(
     {
         if (key is not null && _slots.TryGetValue(key, out var known))
             return known;
-        var slot = new DocumentSlot<TDocument>(Checked(key));
+        var slot = new DocumentSlot<TDocument>(Checked(key)) { Number = _slots.Count };
         _slots.Add(slot.Key, slot);
         added.Add(slot);
         return slot;

@@ -23,6 +23,9 @@ public sealed class DocumentSlot<TDocument>(string key)
 
     internal int PlannedFor { get; set; } = -1;
 
+    /// <summary>How many slots its fold had before it.</summary>
+    internal int Number { get; init; }
+
     /// <summary>
     /// Sets the document that was loaded from storage, or null if there is none. A read model store calls this before applying events.
     /// </summary>

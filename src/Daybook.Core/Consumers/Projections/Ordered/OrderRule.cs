@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Daybook.Coordination;
 
@@ -18,12 +19,17 @@ internal sealed class OrderRule
         IsAtomic = ProjectionAttribute.IsAtomic(projection);
         _declared = IsAtomic ? ProjectionOrder.ByCommand : declared;
         _edition = Edition.Of(projection);
+        FoldsConcurrently = _edition.FoldsConcurrently && TypeReflection.IsSupported && !HasFields(projection);
         _offsets = _edition.OrdersByCommand ? new(AnyUse) : new(() => inspect()?.Offsets ?? AnyUse);
     }
 
     public Type Class { get; }
 
     public bool IsAtomic { get; }
+
+    /// <summary>Whether an ordered build folds different documents at the same time. A field or a service may rely on one call at a time.
+    /// </summary>
+    public bool FoldsConcurrently { get; }
 
     /// <summary>Whether <see cref="Wanted"/> comes from inspecting the code.</summary>
     public bool IsGuessed => _declared == ProjectionOrder.Automatic && !_edition.OrdersByCommand;
@@ -77,4 +83,11 @@ internal sealed class OrderRule
 
     public DaybookException Refusal(string causeAndRemedy) =>
         new(ErrorCode.InvalidArgument, $"The projection '{Class}' cannot get its events in the order {Wanted}. {causeAndRemedy}");
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    private static bool HasFields(Type? type)
+    {
+        const BindingFlags All = BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic;
+        return type is not null && (Array.Exists(type.GetFields(All), static field => !field.IsLiteral) || HasFields(type.BaseType));
+    }
 }

@@ -21,6 +21,7 @@ internal sealed class OrderedBatches : BatchSource
     private readonly OrderedStatus _status;
     private readonly BuildOrder? _order;
     private readonly ParkedPartitions? _parked;
+    private readonly bool _foldsConcurrently;
     private volatile OrderedReader? _reader;
     private volatile MergedBatch? _batch;
     private bool _seeksCommit; // a participant's event has failed, and parks at the record that commits it
@@ -40,6 +41,8 @@ internal sealed class OrderedBatches : BatchSource
         _context = setup.Context;
         _order = order;
         _parked = parked;
+        _foldsConcurrently = _context.HasThreads
+            && EventAudience.In(_context, _writer.Projection.Name).Order is { FoldsConcurrently: true };
         _limit = setup.Build.Feed is { } bound ? new BuildLimit(bound, source.Partitions, Epoch) : null;
         _heads = new OrderedHeads(source, _limit);
         Status = new RunnerStatus(this, lead) { Progress = () => _status!.Changes };
@@ -206,6 +209,8 @@ internal sealed class OrderedBatches : BatchSource
         var batch = _status.Checkpoint.To(next, Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
         if (mark is { View: ProjectionOrder.ByRecord } && _order!.Rule.SplitsBatches)
             batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
+        if (_foldsConcurrently)
+            batch = batch with { Whole = batch.Whole with { FoldsConcurrently = true } };
         using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
         await ConsumerThreads.CallAsync(
             _context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))

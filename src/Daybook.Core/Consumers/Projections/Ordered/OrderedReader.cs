@@ -150,7 +150,7 @@ internal sealed class OrderedReader(
             }
         }
         await context.Decoder.PrepareAsync(events, end).ConfigureAwait(false);
-        var decoded = BatchDecoder.Decode(new(default, default, events), default, projection, context.Decoder, skips, static _ => false);
+        var decoded = BatchDecoder.DecodeMerged(events, projection, context, skips);
         batch.Runs.Add(run);
         batch.Decoded.Events.AddRange(_audience.Sift(decoded, projection, context.Logger).Events);
         batch.Decoded.Skipped.AddRange(decoded.Skipped);

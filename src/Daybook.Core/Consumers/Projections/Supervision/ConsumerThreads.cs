@@ -10,8 +10,9 @@ internal static class ConsumerThreads
 {
     public static readonly int PoolShare = Math.Max(1, Environment.ProcessorCount / 2);
 
-    private static readonly SpareThreads s_spare = new();
     private static int s_inPool;
+
+    public static SpareThreads Spare { get; } = new();
 
     /// <summary>Makes a call that may block. Under a custom scheduler, it stays on the current thread.</summary>
     public static ValueTask CallAsync(Scheduler scheduler, Func<ValueTask> call)
@@ -30,7 +31,7 @@ internal static class ConsumerThreads
 
     private static async ValueTask CallOnSpareAsync(Func<ValueTask> call)
     {
-        await s_spare.YieldAsync().ConfigureAwait(false);
+        await Spare.YieldAsync().ConfigureAwait(false);
         await call().ConfigureAwait(false);
     }
 }
