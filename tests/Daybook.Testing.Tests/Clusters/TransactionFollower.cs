@@ -133,11 +133,8 @@ internal sealed class TransactionFollower(SimulatedCluster cluster)
             PartitionId partition, JournalOffset from, ReadLimit size, RangeFilter? filter, CancellationToken cancellationToken)
         {
             var batch = await _journals.ReadAsync(partition, from, size, filter: null, cancellationToken).ConfigureAwait(false);
-            return batch with
-            {
-                Steps = [.. batch.Steps.Select(step => step.IsBranch && step.Transaction.Number % 8 == 0
-                    ? step with { Kind = TransactionStep.None, Participants = [] } : step)],
-            };
+            return new StepBatch(batch.Next, [.. batch.Steps.Select(step => step.IsBranch && step.Transaction.Number % 8 == 0
+                ? step with { Kind = TransactionStep.None, Participants = [] } : step)]);
         }
     }
 }
