@@ -47,6 +47,9 @@ internal sealed record BenchmarkArguments
     /// <summary>Whether the projections of <c>simulated-application</c> run by partition instead of in the book's order.</summary>
     public bool ByPartition { get; init; }
 
+    /// <summary>Whether <c>simulated-application</c> measures only its rate, and no counts.</summary>
+    public bool RateOnly { get; init; }
+
     /// <summary>How many events a book is filled with; null for the scenario's own number.</summary>
     public long? Events { get; init; }
 

@@ -39,6 +39,7 @@ internal sealed class BenchmarkOptions
     private readonly Option<int> _nodes = Positive("--nodes", "How many nodes a simulated cluster has.", s_default.Nodes);
     private readonly Option<bool> _byPartition =
         new("--by-partition") { Description = "The projections of simulated-application give up the book's order." };
+    private readonly Option<bool> _rateOnly = new("--rate-only") { Description = "simulated-application leaves out the counts." };
     private readonly Option<long> _events = Positive("--events", "How many events a book is filled with.", 0L);
     private readonly Option<long[]> _counts = new("--count") { HelpName = "N", AllowMultipleArgumentsPerToken = true,
         Description = "How many payments a book gets. Several numbers compare books of those sizes.",
@@ -85,7 +86,7 @@ internal sealed class BenchmarkOptions
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
-            _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing, _byPartition,
+            _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing, _byPartition, _rateOnly,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -109,6 +110,7 @@ internal sealed class BenchmarkOptions
             "--budget and --store apply only to application.",
         { TimeOrdered: true, Scenario: not "payments" } => "--time-ordered applies only to payments.",
         { ByPartition: true, Scenario: not "simulated-application" } => "--by-partition applies only to simulated-application.",
+        { RateOnly: true, Scenario: not "simulated-application" } => "--rate-only applies only to simulated-application.",
         { Accounts: < 2, Scenario: "simulated-application" } => "simulated-application needs at least 2 --accounts.",
         _ when arguments.Counts.Any(count => count <= 0) => "--count needs numbers greater than 0.",
         { IsTransfer: true } when arguments.Accounts < (arguments.Fee ? 3 : 2) => "Transfers need at least 2 --accounts, or 3 with --fee.",
@@ -134,6 +136,7 @@ internal sealed class BenchmarkOptions
         Zipf = words.GetValue(_zipf),
         Nodes = words.GetValue(_nodes),
         ByPartition = words.GetValue(_byPartition),
+        RateOnly = words.GetValue(_rateOnly),
         Events = words.GetValue(_events) is var events and > 0 ? events : null,
         Counts = words.GetRequiredValue(_counts),
         HeapLimit = words.GetValue(_heapLimit) is var limit and > 0 ? limit : null,

@@ -20,16 +20,19 @@ internal sealed class ProjectCatchupScenario : IScenario
             await ProjectionBench.FillAsync(book, events, Streams);
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
         var rates = new List<double>();
+        var cpuTimes = new List<TimeSpan>();
         for (var round = 0; round < Rounds; round++)
         {
             var clock = Stopwatch.StartNew();
+            var cpuBefore = Environment.CpuUsage.TotalTime;
             await using var book = await ProjectionBench.OpenAsync(data, arguments, server.ConnectionString, $"round{round}");
             await ProjectionBench.CaughtUpAsync(book);
             rates.Add(events / clock.Elapsed.TotalSeconds);
+            cpuTimes.Add(Environment.CpuUsage.TotalTime - cpuBefore);
             await ProjectionBench.ExpectAsync(book, events);
         }
         new Report("project-catchup", arguments.Json).Add("events", events).Add("streams", Streams).Add("partitions", arguments.Partitions)
-            .Add("ops_per_s", rates.Max()).Add("first_ops_per_s", rates[0]).Add("fdatasync_p50_us", DeviceProbe.FdatasyncP50(folder))
-            .Print();
+            .Add("ops_per_s", rates.Max()).Add("first_ops_per_s", rates[0]).Add("cpu_us_per_op", cpuTimes.Min().TotalMicroseconds / events)
+            .Add("fdatasync_p50_us", DeviceProbe.FdatasyncP50(folder)).Print();
     }
 }

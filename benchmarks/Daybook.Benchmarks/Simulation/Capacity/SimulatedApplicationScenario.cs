@@ -8,7 +8,7 @@ internal sealed class SimulatedApplicationScenario : IScenario
 {
     public Task RunAsync(BenchmarkArguments arguments, string folder)
     {
-        if (arguments.Nodes > 1) // one silo sends no letters, and no other could take over
+        if (arguments is { Nodes: > 1, RateOnly: false }) // one silo sends no letters, and no other could take over
             PrintCounts(arguments, ApplicationCounts.Measure(arguments));
 
         ApplicationRate.Measure(arguments with { Nodes = 3, Partitions = 24, InFlight = null }, new CpuStopwatch().Lap); // for the JIT
