@@ -88,10 +88,11 @@ internal sealed class Nemesis(SimulatedWorld world, IReadOnlyList<SimulatedNode>
             5 => world.Ledgers.LoseOne,
             6 => () => world.Ledgers.Slowest = duration,
             7 => () => _ = nodes[node].StopAsync(),
+            8 => () => nodes[node].ExpireUnnoticed(duration),
             _ => () => _ = nodes[node].GiveAwayAsync(new PartitionId(_random.Next(world.Partitions)), duration),
         };
         string[] names = ["crashed", "crashed", "frozen", "cut off", "lost its leases", "an append failed", "slow appends", "stopped",
-            "gave a partition away"];
+            "lost its leases unnoticed", "gave a partition away"];
         Note(node, names[Math.Min(how, names.Length - 1)], duration);
         fault();
     }

@@ -114,6 +114,9 @@ internal sealed class SimulatedNode(SimulatedWorld world, int number)
     /// <summary>The process hears that its leases are lost, too early.</summary>
     public void LoseLeases() => _session?.LoseAll();
 
+    /// <inheritdoc cref="SimulatedSession.ExpireUnnoticed"/>
+    public void ExpireUnnoticed(TimeSpan duration) => _session?.ExpireUnnoticed(duration);
+
     /// <summary>Undoes what is wrong with it, and starts it when it does not run.</summary>
     public void Heal()
     {

@@ -17,6 +17,7 @@ internal sealed class SimulatedSession
     private readonly ITimer _renewing;
     private DateTimeOffset _trustedUntil;
     private DateTimeOffset _keptUntil;
+    private bool _isSilent;
 
     public SimulatedSession(SimulatedProcess process, SimulatedScheduler cluster)
     {
@@ -58,11 +59,24 @@ internal sealed class SimulatedSession
             Lose(lease);
     }
 
+    /// <summary>
+    /// The session expires now. Until the process reaches the coordinator again, it sees only that its leases are not valid, and so
+    /// continues as an owner.
+    /// </summary>
+    public void ExpireUnnoticed(TimeSpan duration)
+    {
+        var now = Clock.GetUtcNow();
+        _trustedUntil = now;
+        _keptUntil = now;
+        _isSilent = true;
+        CutUntil = now + duration;
+    }
+
     /// <summary>The process learns that a lease is lost.</summary>
     public void Lose(SimulatedLease lease)
     {
         lease.IsDead = true;
-        if (!TrustsDeadLeases)
+        if (!TrustsDeadLeases && !_isSilent)
             _process.Queue(lease.Lose);
     }
 
@@ -71,6 +85,7 @@ internal sealed class SimulatedSession
 
     private void Renew()
     {
+        _isSilent &= IsCut;
         if (HasExpired || !IsValid)
             LoseAll();
         if (!IsCut && Link is { Fault: LinkFault.None, RefusesWrites: false })

@@ -46,9 +46,11 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     public void T13_seeded_bug_is_found_in_a_book_spread_over_silos(string name) =>
         Find(name, ByClients, null, SimulatedClusterTests.Register, SimulatedClusterTests.Short, isSpread: true);
 
-    [Fact, Soak]
-    public void T13_dropped_fence_is_found_when_silos_freeze() => Find(nameof(ClusterBug.DroppedFence), ByClients, null,
-        SimulatedClusterTests.Register, FreezeOwnersAsync, isSpread: true, faultEvery: Timeout.InfiniteTimeSpan);
+    /// <summary>Only an owner that continues after its successor has begun needs the fence. One that is told of its lost lease stops
+    /// before an append can end, so the faults include an expiry that the process does not notice.</summary>
+    [Fact]
+    public void T13_dropped_fence_is_found_in_a_book_spread_over_silos() =>
+        T13_seeded_bug_is_found_in_a_book_spread_over_silos(nameof(ClusterBug.DroppedFence));
 
     [Theory]
     [InlineData(nameof(ClusterBug.TrustedDeadLease))]
@@ -122,22 +124,6 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     [InlineData(nameof(ClusterBug.TentativeRead), "a read saw a state that was not committed")]
     public void T9_T14_rare_seeded_bug_of_batches_is_found_on_hot_accounts(string name, string how) =>
         T9_T14_T15_seeded_bug_of_batches_is_found_on_hot_accounts(name, how);
-
-    /// <summary>Only an owner that wakes up with commands in hand needs the fence, and random faults rarely produce one.</summary>
-    private static async Task FreezeOwnersAsync(SimulatedCluster cluster)
-    {
-        var clients = ClusterCheck.RunAsync(cluster, clients: 6, times: 25, TimeSpan.FromMilliseconds(10));
-        for (var round = 0; round < 8 && !clients.IsCompleted; round++)
-        {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.Time).ConfigureAwait(false);
-            if (cluster.Nodes.FirstOrDefault(node => node.IsOwner) is not { } owner)
-                continue;
-            owner.Freeze();
-            await Task.Delay(TimeSpan.FromSeconds(8), cluster.Time).ConfigureAwait(false);
-            owner.Heal();
-        }
-        await clients.ConfigureAwait(false);
-    }
 
     private void Find(string bug, string how, bool? isOrdered, Action<DaybookBuilder> register, Func<SimulatedCluster, Task> test,
         bool isSpread = false, TimeSpan? limit = null, TimeSpan? faultEvery = null)
