@@ -35,7 +35,7 @@ internal sealed class Campaign(Topology topology, string database, int seed, ITe
     public async Task TryAsync(Change change, bool keeps = false)
     {
         output.WriteLine($"{change}{(keeps ? ", which is kept" : "")}");
-        _rule = change.Rule;
+        _rule = change.Rule.On(topology);
         _wasReported = false;
         if (change.Preparation is { } prepare)
             await DeployAsync(_fleet.Build(prepare(Current)));

@@ -30,9 +30,8 @@ internal static class Catalog
 
     private static Change[] Anywhere() =>
     [
-        .. Under(new("reorder registrations, a handler's states, or the members of anything but a key", Effect.Works),
+        .. Under(new("reorder registrations, or the members of anything but a key", Effect.Works),
             new("reorder member of a state", r => r.Reversing("state")),
-            new("reorder state parameters", r => r.Reversing("handler")),
             new("reorder event members", r => r.Reversing("event")),
             new("reorder command members", r => r.Reversing("command")),
             new("reorder projection registrations", r => r.Reversing("projections")),
@@ -113,6 +112,8 @@ internal static class Catalog
             {
                 BlocksOthers = true,
             }),
+        .. Under(new("**command:** put another state first in its handler", Effect.Refused, "Keep that state") { NeedsSilos = true },
+            new Change("reorder state parameters", r => r.Reversing("handler"))),
         .. Under(new("**command:** add, rename or remove one", Effect.CommandsFail, OtherRelease),
             new("add command", r => r with { HasRefunds = true }),
             new("rename command", r => r with { CommandClass = "PayIn" }),

@@ -21,6 +21,11 @@ internal enum Effect
 /// <param name="Messages">Words of the errors and warnings that name the remedy. No other error is allowed.</param>
 internal sealed record Rule(string Text, Effect Effect, params string[] Messages)
 {
+    /// <summary>Whether it has that effect only with several owners, and works otherwise.</summary>
+    public bool NeedsSilos { get; init; }
+
+    public Rule On(Topology topology) => NeedsSilos && topology != Topology.Silos ? new(Text, Effect.Works) : this;
+
     public bool IsReportedBy(string message) => Messages.Any(words => message.Contains(words, StringComparison.Ordinal));
 }
 

@@ -52,6 +52,7 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         {
             IsWriting = replaced is not null,
             SendsCommands = SendsCommands,
+            IsSpread = plan.IsSpread && plan.Map.Count > 1,
             Snapshots = new(storage, model),
             Streams = _streams,
             Renames = new(model, _streams, category => IsGivenUp(category, replaced)),

@@ -43,6 +43,9 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>The properties of the command that hold keys of aggregates.</summary>
     public abstract IEnumerable<string> KeyProperties { get; }
 
+    /// <summary>The <see cref="ParameterSlot{TCommand}.KeySource"/> of each parameter that has one, in order.</summary>
+    public abstract IEnumerable<(AggregateModel Aggregate, string Source)> KeySources { get; }
+
     /// <summary>The aggregates that it names by several properties each, and by how many.</summary>
     public abstract IEnumerable<(AggregateModel Aggregate, int Properties)> JoinedKeys { get; }
 
@@ -117,6 +120,9 @@ internal sealed class CommandBinding<TCommand>(
     public override bool TakesContext { get; } = slots.Contains(null);
 
     public override IEnumerable<string> KeyProperties => _slots.OfType<KeyedSlot<TCommand>>().SelectMany(slot => slot.Property.Split(", "));
+
+    public override IEnumerable<(AggregateModel Aggregate, string Source)> KeySources =>
+        _slots.Select(slot => slot?.KeySource).OfType<(AggregateModel, string)>();
 
     public override IEnumerable<(AggregateModel Aggregate, int Properties)> JoinedKeys =>
         _slots.OfType<KeyedSlot<TCommand>>().Select(slot => slot.JoinedKey).OfType<(AggregateModel, int)>();

@@ -9,6 +9,7 @@ namespace Daybook.Core.Model;
 internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes known, IReadOnlyDictionary<Type, Type> upcasts)
 {
     private readonly List<TypeShape> _types = [];
+    private readonly List<NamedAggregates> _commands = [];
 
     public ModelShapes Compile(IEnumerable<KeyValuePair<string, Type>> events, IEnumerable<AggregateModel> aggregates,
         IReadOnlyCollection<CommandBinding> commands, IReadOnlyCollection<CommandBinding> queries)
@@ -29,7 +30,7 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
         }
         SetForms(commands);
         SetForms(queries);
-        return new ModelShapes(_types, known);
+        return new ModelShapes(_types, known) { Commands = _commands };
     }
 
     private void SetForms(IReadOnlyCollection<CommandBinding> commands)
@@ -48,6 +49,9 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
             {
                 Prepared = prepared,
             };
+            KeyUse[] named = [.. command.KeySources.Select(key => new KeyUse(key.Source, KeyForm.OfConstant(key.Aggregate.Category)))];
+            if (named.Length > 0 && !command.IsQuery && !IsOfDaybook(type))
+                _commands.Add(new(hasNamesake ? name : CommandFingerprint.NameOf(type), named));
         }
     }
 

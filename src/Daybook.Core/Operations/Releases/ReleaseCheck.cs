@@ -27,7 +27,11 @@ internal static class ReleaseCheck
     private static async Task<List<ReleaseFailure>> FindAsync(
         Book book, bool isProjected, IProgress<long>? progress, CancellationToken cancellationToken)
     {
-        var check = new ShapeCheck(book.Storage.Value!, book.Model.Shapes) { Streams = new(book.Storage.Value!, book.Scheduler) };
+        var check = new ShapeCheck(book.Storage.Value!, book.Model.Shapes)
+        {
+            Streams = new(book.Storage.Value!, book.Scheduler),
+            IsSpread = true, // only a book that has had several owners has anything to compare with
+        };
         var (plan, records) = await check.CompareAsync(cancellationToken).ConfigureAwait(false);
         var keys = await check.CompareKeysAsync(records, cancellationToken).ConfigureAwait(false);
         var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));

@@ -12,6 +12,9 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <summary>Whether commands travel between processes.</summary>
     public bool SendsCommands { get; init; }
 
+    /// <summary>Whether partitions may have different owners, so that it matters which one decides a command.</summary>
+    public bool IsSpread { get; init; }
+
     /// <summary>Whether this process is writing to the book, as it is when a plugin is replaced.</summary>
     public bool IsWriting { get; init; }
 
@@ -56,6 +59,8 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     {
         var keys = new KeyCheck(model, storage.Ledgers.ListsLocally && !IsWriting ? Streams : null);
         await keys.RunAsync(records.Keys, cancellationToken).ConfigureAwait(false);
+        if (IsSpread)
+            new FirstAggregateCheck(model, keys).Run(records.Keys);
         return keys;
     }
 

@@ -8,6 +8,9 @@ internal sealed record ModelShapes(IReadOnlyList<TypeShape> Types, KnownShapes K
     /// <summary>How the model makes stored names, with any serializer.</summary>
     public IReadOnlyList<KeyShape> Keys { get; init; } = [];
 
+    /// <summary>The aggregates that each of the application's commands names, with any serializer.</summary>
+    public IReadOnlyList<NamedAggregates> Commands { get; init; } = [];
+
     /// <summary>Whether the book stores commands for timers.</summary>
     public bool HasTimers { get; init; }
 

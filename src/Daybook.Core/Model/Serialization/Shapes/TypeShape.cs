@@ -30,6 +30,9 @@ internal enum StoredKind
     /// <summary>Two categories that a handler without the edition takes under one key, so that either may hold the other's timers.
     /// </summary>
     Twins,
+
+    /// <summary>The <see cref="NamedAggregates"/> of a command.</summary>
+    Aggregates,
 }
 
 /// <summary>The shape of one of the application's types, derived on first use.</summary>

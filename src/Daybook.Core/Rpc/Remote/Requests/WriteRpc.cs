@@ -74,6 +74,19 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
             await owner.Models.Members!.RequireKeptAsync(prepared, isForwarded: true, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Fails if the sender has chosen the partition by another first aggregate, so that no retry can reach an owner.</summary>
+    public void RequireSameFirst(LocalPartitionClient owner)
+    {
+        if (request.Binding is null)
+            return;
+        var own = owner.Map.Of(request.First.Stream);
+        if (own == Partition || owner.Router.Owns(own))
+            return;
+        throw new DaybookException(ErrorCode.Unavailable,
+            $"'{request.Name}' was sent to partition {Partition}, but the node there finds its first aggregate in partition {own}. " +
+            "Nothing was written. The sender may run another release than the node that decides. Send it again once both run the same.");
+    }
+
     public override IntroductionRpc? Introduction() => request.Binding is { } binding ? new(Partition, binding.Form.Describe()) : null;
 
     public override void Write(RecordEncoder encoder)
@@ -87,10 +100,13 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
             WriteSpellings(encoder, request.All is { } all ? all[..request.Named] : [request.First]);
     }
 
-    public override ValueTask<Outcome> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        ForeignCommand is null && ForeignPrepared is null
+    public override ValueTask<Outcome> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        RequireSameFirst(owner);
+        return ForeignCommand is null && ForeignPrepared is null
             ? owner.SendAsync(request, cancellationToken)
             : ExecuteForeignAsync(owner, cancellationToken);
+    }
 
     public override Outcome ReadResponse(ref RecordDecoder decoder)
     {
