@@ -62,8 +62,10 @@ internal sealed class TimedLedgers(ILedgerStore store, TimedProcess process, Tra
             traffic.LedgerWrites++;
             process.Core?.Spend(TimedCore.LedgerByte * entry.Length);
             process.NoteStoreCall();
-            await InOrderAsync();
-            return await ledger.AppendAsync(entry);
+            // The line itself appends, because two continuations on different cores could overtake each other.
+            var appending = new Promise<Task<EntryId>>(process);
+            _line.Add(() => appending.TrySetResult(ledger.AppendAsync(entry)), process.StoreDelay);
+            return await await appending.Task;
         }
 
         public async ValueTask CloseAsync(CancellationToken cancellationToken = default)
