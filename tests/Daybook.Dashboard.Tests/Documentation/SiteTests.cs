@@ -21,6 +21,7 @@ public sealed class SiteTests
         ("reference/options.html", "#toc a[href$='glossary.html']"),
         ("api/types/Daybook.IDaybook.html", "article .summary:has-text('sends commands')"),
         ("internals/architecture.html", ".mermaid > svg .node"),
+        ("deploy/sizing.html", ".mermaid > svg .plot"),
         ("analyzers.html", "#daybook001"),
     ];
 

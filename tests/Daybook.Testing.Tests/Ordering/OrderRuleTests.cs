@@ -64,6 +64,24 @@ public sealed class OrderRuleTests : IDisposable
         Assert.Empty(ProblemsOf(book));
     }
 
+    [Fact]
+    public async Task Record_of_an_operators_action_does_not_take_a_parked_build_out_of_the_order()
+    {
+        await using var book = await OpenAsync<ChainProjection>();
+        var failing = Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Ring(2, -1), new(Guid.NewGuid()))).Position;
+        await Wait.UntilAsync(() => book.Projections.Status.Any(status => status.ParkedAt is not null), "it is parked");
+
+        EventData[] action = [new(OperatorAction.Type, "{}"u8.ToArray())];
+        var recorded = await book.Streams.AppendAsync(OperatorAction.Stream, ExpectedVersion.Any, action, new(Guid.NewGuid()));
+        var position = Assert.IsType<Outcome.Accepted>(recorded).Position;
+        Assert.NotEqual(failing.Partition, position.Partition);
+        await book.Projections.WaitForAsync("chain", position);
+        Skip(book);
+
+        Assert.Equal(await RingAsync(book), Chain.Of((await Bells.ByCommandAsync(book)).Skip(1)));
+        Assert.DoesNotContain(book.Projections.Status, status => status.HasLeftOrder);
+    }
+
     [Theory, InlineData("runs ByPartition"), InlineData("runs ByRecord"), InlineData("has left the order")]
     public async Task Edition_refuses_a_build_in_another_order_unless_it_asks_for_none(string cause)
     {

@@ -15,8 +15,19 @@ internal sealed class MergedRun(TransactionPosition before, PositionChange[] cha
     /// <summary>The position after all transactions, and after the records without events that follow them.</summary>
     public TransactionPosition After { get; } = before.After(changes);
 
-    /// <summary>Whether a merge by record has done more than hold and pass over records.</summary>
-    public bool HasReleases => Array.Exists(changes, static change => change.Kind == PositionChangeKind.Released);
+    /// <summary>Whether a merge by record has released a part of a transaction, which a merge by command would still need.</summary>
+    public bool HasReleasedParts
+    {
+        get
+        {
+            var held = changes.Where(static change => change.Kind == PositionChangeKind.Held).Select(static change => change.Record)
+                .ToHashSet();
+            return Array.Exists(changes, change => change.Kind == PositionChangeKind.Released && !IsWhole(change));
+
+            bool IsWhole(PositionChange change) =>
+                change.IsAlone && change.Record.Offset >= before.NextOf(change.Record.Partition) && !held.Contains(change.Record);
+        }
+    }
 
     /// <summary>Its first units, without the records that follow them.</summary>
     public MergedRun Take(int count) => new(before, changes[..(count == 0 ? 0 : ends[count - 1])], units[..count], ends[..count]);
@@ -64,7 +75,10 @@ internal sealed record MergedUnit(
 }
 
 /// <summary>What a reader has done with a record. In each case it has passed all records before it in that journal.</summary>
-internal readonly record struct PositionChange(PositionChangeKind Kind, Position Record);
+/// <param name="Kind">What it has done.</param>
+/// <param name="Record">The record.</param>
+/// <param name="IsAlone">Whether a released record belongs to no transaction. One that a repartitioning has split was held first.</param>
+internal readonly record struct PositionChange(PositionChangeKind Kind, Position Record, bool IsAlone = false);
 
 internal enum PositionChangeKind
 {

@@ -14,6 +14,11 @@ internal sealed record MergedBatch(List<MergedRun> Runs, DecodedBatch Decoded, O
     /// <summary>Whether the merge returned a transaction in parts.</summary>
     public bool HasSplit => Runs.Any(static run => run.Units.Any(static unit => unit.IsSplit));
 
+    /// <summary>False if it only passes whole commands that the projection does not get, such as the record of an operator's retry. A
+    /// build that has read those by record is still in the order by command.</summary>
+    public bool DependsOnView =>
+        Decoded.Events.Count > 0 || Decoded.Skipped.Count > 0 || Runs.Any(static run => run.HasReleasedParts);
+
     /// <summary>Everything before the unit that contains an event, and the record of that unit; null if there is no such part.</summary>
     /// <param name="failed">The event.</param>
     /// <param name="isUpToRecord">Whether it also passes the records between that unit and the previous one.</param>

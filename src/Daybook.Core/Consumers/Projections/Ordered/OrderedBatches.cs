@@ -198,7 +198,7 @@ internal sealed class OrderedBatches : BatchSource
     {
         if (merged.LacksEvents)
             await AllowPartsAsync(merged, stop).ConfigureAwait(false);
-        var leaves = _deviates && !_status.Mark!.HasLeft && merged.Runs.Any(static run => run.HasReleases);
+        var leaves = _deviates && !_status.Mark!.HasLeft && merged.DependsOnView;
         if (leaves && Setup.Order is { } report)
             await report.NoteLeavingAsync(stop).ConfigureAwait(false);
         var mark = leaves ? new OrderMark(ProjectionOrder.ByRecord, HasLeft: true) : _status.Mark;
