@@ -22,8 +22,8 @@ internal sealed class QueryRpc(WriteRpc sent) : RpcRequest<byte[]?>(RpcKind.Quer
         var query = sent.Request;
         if (query is not { Binding.IsQuery: true, Expected.IsAny: true } || RequestCheck.Doubled(query.All ?? []) is not null)
             throw new DaybookException(ErrorCode.Corrupted, "A query from another process is malformed.");
-        sent.RequireSameFirst(owner);
         await sent.RequireKeptAsync(owner, cancellationToken).ConfigureAwait(false);
+        sent.RequireSameFirst(owner);
         query.BeginAttempt();
         try
         {

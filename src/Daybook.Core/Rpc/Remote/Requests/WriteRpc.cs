@@ -102,10 +102,10 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
 
     public override ValueTask<Outcome> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
+        if (ForeignCommand is not null || ForeignPrepared is not null)
+            return ExecuteForeignAsync(owner, cancellationToken);
         RequireSameFirst(owner);
-        return ForeignCommand is null && ForeignPrepared is null
-            ? owner.SendAsync(request, cancellationToken)
-            : ExecuteForeignAsync(owner, cancellationToken);
+        return owner.SendAsync(request, cancellationToken);
     }
 
     public override Outcome ReadResponse(ref RecordDecoder decoder)
@@ -140,6 +140,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
     private async ValueTask<Outcome> ExecuteForeignAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         await RequireKeptAsync(owner, cancellationToken).ConfigureAwait(false);
+        RequireSameFirst(owner); // second, because a member that this node lacks may be the cause
         return await owner.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
