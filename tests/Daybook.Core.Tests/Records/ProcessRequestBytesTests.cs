@@ -56,6 +56,20 @@ public sealed class ProcessRequestBytesTests
     }
 
     [Fact]
+    public void Shared_wait_keeps_its_form_and_that_of_its_response()
+    {
+        var request = new SharedWaitRpc(new(3), new("ab", 2), [new(new(4), new(6)), new(new(7), new(-1))]);
+        using var encoder = new RecordEncoder();
+
+        request.Write(encoder);
+
+        Assert.Equal("48 030261620204070700", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
+        var response = new RecordDecoder([0, 1]);
+        Assert.Equal([false, true], request.ReadResponse(ref response));
+        Assert.Empty(request.ReadResponse(ref response));
+    }
+
+    [Fact]
     public void Request_for_statuses_keeps_its_form_and_that_of_its_response()
     {
         var request = new BuildStatusesRpc(new(3), new("ab", 2), 1, [new(4), new(7)]);

@@ -19,6 +19,28 @@ public sealed class SiloWaitTests
     public void Waiting_reply_makes_one_request_and_none_on_the_lead(int lead) =>
         Assert.Equal(Commands / 3 * 2, CountRequests<ChainProjection>(lead));
 
+    [Fact]
+    public void Concurrent_replies_share_their_requests_and_each_sees_its_command() => Run<ByNumber>(lead: 5, async (cluster, silos) =>
+    {
+        const int Clients = 60, Rounds = 10;
+        var silo = silos.First(each => each != OwnerOf(silos, 5));
+        await silo.SendAsync(new Ring(0, 0), cluster.NewId(), s_waits);
+        _requests = 0;
+
+        await Task.WhenAll(Enumerable.Range(0, Clients).Select(async client =>
+        {
+            for (var round = 1; round <= Rounds; round++)
+            {
+                var number = (client * Rounds) + round;
+                var outcome = await silo.SendAsync(new RingBoth(100 + client, 200 + client, number), cluster.NewId(), s_waits);
+                Assert.Null(Assert.IsType<Outcome.Accepted>(outcome).Behind);
+                Assert.Equal(2, (await silo.ReadModel<Chain>().GetAsync($"{number}"))?.Count);
+            }
+        }));
+
+        Assert.InRange(_requests, Rounds, Clients * Rounds / 3);
+    });
+
     /// <summary>It has neither read models nor the book's records, and reaches the owners through a silo that owns neither the lead nor
     /// partition 0.</summary>
     [Fact]
@@ -26,7 +48,7 @@ public sealed class SiloWaitTests
     {
         Assert.NotSame(OwnerOf(silos, 0), OwnerOf(silos, 5));
         var gateway = silos.Except([OwnerOf(silos, 0), OwnerOf(silos, 5)]).Single();
-        var client = new ProjectionWaits(gateway.Client.Partitions, models: null, cluster.Time);
+        var client = new ProjectionWaits(gateway.Client.Partitions, models: null, gateway.Engine.Router.Scheduler, cluster.Time);
         for (var i = 1; i <= 5; i++)
         {
             var accepted = Assert.IsType<Outcome.Accepted>(await gateway.SendAsync(new RingBoth(i, i + 1, i), cluster.NewId()));
@@ -156,7 +178,8 @@ public sealed class SiloWaitTests
         return found switch
         {
             RpcKind.OrderedBuild => OrderedBuildRpc.Read(ref decoder).Waits,
-            var kind => kind is RpcKind.Transaction or RpcKind.Resolution or RpcKind.Projected or RpcKind.Atomic or RpcKind.Range,
+            var kind => kind is RpcKind.SharedWait or RpcKind.Transaction or RpcKind.Resolution or RpcKind.Projected or RpcKind.Atomic
+                or RpcKind.Range,
         };
     }
 
@@ -165,6 +188,12 @@ public sealed class SiloWaitTests
 
     [Projection("chain", Order = ProjectionOrder.ByRecord)]
     private sealed class ByRecord : ChainProjection;
+
+    [Projection("chain")]
+    private sealed class ByNumber : ChainProjection, IDocumentProjection<Chain>
+    {
+        IEnumerable<string> IDocumentProjection<Chain>.KeysOf(ProjectedEvent projected) => [$"{((Rang)projected.Body).Command}"];
+    }
 
     [Projection("chain"), DaybookEdition(1)]
     private sealed class Strict : ChainProjection;

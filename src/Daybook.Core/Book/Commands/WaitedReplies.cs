@@ -32,7 +32,7 @@ internal sealed partial class WaitedReplies(
     private readonly TimeProvider _time = scheduler.RunningClock(time);
     private readonly ConditionLog<string> _behind = new(time);
 
-    public ProjectionWaits Projections { get; } = new(partitions, setup.Models, time);
+    public ProjectionWaits Projections { get; } = new(partitions, setup.Models, scheduler, time);
 
     /// <summary>What a command of the calling code waits for; null for nothing. Background work waits only if it asks to.</summary>
     public IReadOnlyList<string>? NamesFor(CommandOptions? options) =>

@@ -112,6 +112,12 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             ? await closing.EndsAsync(host.CarryOutAsync, call, cancellationToken).ConfigureAwait(false)
             : null;
 
+    public ValueTask<bool[]> WaitForAnyAsync(
+        ProjectionId projection, IReadOnlyList<Position> outcomes, CancellationToken cancellationToken) =>
+        SetOf(projection.Name).Host is { } host
+            ? closing.EndsAsync((all, token) => host.WaitForAnyAsync(projection, all, token), outcomes, cancellationToken)
+            : new([]);
+
     public ValueTask<SequenceNumber> FinishedAsync(
         PartitionId partition, TurnCall call, SequenceBound bound, CancellationToken cancellationToken) =>
         TurnsOf(call.Effect, partition).FinishedAsync(call, bound, cancellationToken);

@@ -2,14 +2,16 @@ using System.Collections.Concurrent;
 using Daybook.Coordination;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
+using Daybook.Scheduling;
 
 namespace Daybook;
 
-/// <summary>Waits for a whole command with one request to the lead of a projection. Thread-safe.</summary>
+/// <summary>Waits for a whole command with at most one request to the lead of a projection. Thread-safe.</summary>
 /// <param name="partitions">Reaches the owners.</param>
 /// <param name="models">The read models of this process; null in a client without any.</param>
+/// <param name="scheduler">Resumes the callers.</param>
 /// <param name="time">The clock.</param>
-internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models, TimeProvider time)
+internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models, Scheduler scheduler, TimeProvider time)
 {
     private const int MostDeclined = 1024;
 
@@ -20,6 +22,9 @@ internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models,
 
     // The leads that owners have named. A client cannot read the book's record of them.
     private readonly ConcurrentDictionary<string, PartitionId> _named = new();
+
+    // Only for projections whose lead has served a wait, so a caller cannot fill it with names.
+    private readonly ConcurrentDictionary<string, SharedWaits> _shared = new();
 
     /// <summary>After the lead has declined, only one wait in a while asks it again. The others do not depend on its partition.</summary>
     /// <returns>False if the caller must wait for each partition.</returns>
@@ -55,7 +60,7 @@ internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models,
         var name = call.Projection.Name;
         var stored = models?.Plan.Site.Leads?.Find(name) is { IsStored: true } lead ? lead : null;
         var asked = stored?.Partition ?? _named.GetValueOrDefault(name, OrderedSource.First);
-        if (await partitions.QueryAsync(new OrderedBuildRpc(asked, call), token).ConfigureAwait(false) is not null)
+        if (await AskAtAsync(asked, call, token).ConfigureAwait(false))
             return true;
         if (stored is not null || IsBelow(BookLevels.V06))
             return false;
@@ -63,8 +68,25 @@ internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models,
         if (named == asked || named == OrderedSource.First)
             return false;
         _named[name] = named;
-        return await partitions.QueryAsync(new OrderedBuildRpc(named, call), token).ConfigureAwait(false) is not null;
+        return await AskAtAsync(named, call, token).ConfigureAwait(false);
     }
+
+    private async ValueTask<bool> AskAtAsync(PartitionId lead, BuildCall call, CancellationToken token)
+    {
+        var projection = call.Projection;
+        var shared = _shared.TryGetValue(projection.Name, out var known) && known.IsFor(projection, lead) ? known : null;
+        if (shared is not null && await shared.TryWaitAsync(call.Position, token).ConfigureAwait(false))
+            return true;
+        if (await partitions.QueryAsync(new OrderedBuildRpc(lead, call), token).ConfigureAwait(false) is null)
+            return false;
+        if (shared is null && !IsBelow(BookLevels.V06))
+            _shared[projection.Name] = NewShared(projection, lead);
+        return true;
+    }
+
+    private SharedWaits NewShared(ProjectionId projection, PartitionId lead) => new(
+        projection, lead, (outcomes, token) => partitions.QueryAsync(new SharedWaitRpc(lead, projection, outcomes), token), scheduler,
+        scheduler.RunningClock(time));
 
     /// <summary>False in a client, which does not know the level.</summary>
     private bool IsBelow(Version needed) => models?.Plan.Site.Level() is { } level && level < needed;

@@ -1,15 +1,17 @@
 using Daybook.Core.Rpc;
 using Daybook.Projections;
+using Daybook.Scheduling;
 
 namespace Daybook;
 
 /// <summary>Waits for projections, in whichever process they run.</summary>
 /// <param name="partitions">Reaches the owners.</param>
 /// <param name="models">The read models of this process; null in a client without any.</param>
+/// <param name="scheduler">Resumes the callers.</param>
 /// <param name="time">The clock.</param>
-internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? models, TimeProvider time)
+internal sealed class ProjectionWaits(IPartitionClient partitions, ReadModels? models, Scheduler scheduler, TimeProvider time)
 {
-    private readonly LeadWaits _leads = new(partitions, models, time);
+    private readonly LeadWaits _leads = new(partitions, models, scheduler, time);
 
     public async Task ForPositionAsync(string projection, Position position, CancellationToken cancellationToken)
     {

@@ -53,15 +53,18 @@ public sealed partial class ProjectionHost : IBuildOwners
     /// <returns>False unless the projection's builds run here by command, and the wait has succeeded.</returns>
     internal async ValueTask<bool> TryWaitForCommandAsync(string projection, Position outcome, long? sinceRound, CancellationToken token)
     {
-        var lead = LeadOf(projection);
-        var builds = StandIns.Find(projection, lead)
-            ?? Array.FindAll(_attached.GetValueOrDefault(lead)?.Builds ?? [], b => b.Projection.Name == projection);
-        if (!Array.Exists(builds, static b => b.IsCurrent && b.Job.IsLeading) || !HaveWholeCommands(builds))
-            return false;
-        var wait = BuildWaits.ShownAsync(builds, outcome, sinceRound, token);
-        await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        token.ThrowIfCancellationRequested();
-        return wait.IsCompletedSuccessfully && HaveWholeCommands(builds);
+        return LedByCommand(projection) is { } builds
+            && await EndsByCommandAsync(BuildWaits.ShownAsync(builds, outcome, sinceRound, token), builds, token).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="SharedWaitRpc"/>
+    internal async ValueTask<bool[]> WaitForAnyAsync(ProjectionId projection, IReadOnlyList<Position> outcomes, CancellationToken token)
+    {
+        var call = new BuildCall(projection, BuildCall.Current, RunnerCommand.Wait, default);
+        if (!Array.Exists(_builds.All, each => call.Names(each.Writer, each.IsCurrent)) || LedByCommand(projection.Name) is not { } builds)
+            return [];
+        var wait = BuildWaits.AnyShownAsync(builds, outcomes, token);
+        return await EndsByCommandAsync(wait, builds, token).ConfigureAwait(false) ? await wait.ConfigureAwait(false) : [];
     }
 
     /// <inheritdoc cref="OrderedBuildRpc"/>
@@ -75,6 +78,23 @@ public sealed partial class ProjectionHost : IBuildOwners
         return await TryWaitForCommandAsync(call.Projection.Name, call.Position, null, cancellationToken).ConfigureAwait(false)
             ? await handle.CarryOutAsync(RunnerCommand.Status, call.Position, cancellationToken).ConfigureAwait(false)
             : null;
+    }
+
+    /// <returns>Null unless the projection's builds run here by command.</returns>
+    private AttachedBuild[]? LedByCommand(string projection)
+    {
+        var lead = LeadOf(projection);
+        var builds = StandIns.Find(projection, lead)
+            ?? Array.FindAll(_attached.GetValueOrDefault(lead)?.Builds ?? [], b => b.Projection.Name == projection);
+        return Array.Exists(builds, static b => b.IsCurrent && b.Job.IsLeading) && HaveWholeCommands(builds) ? builds : null;
+    }
+
+    /// <summary>Whether a wait succeeds, and the builds still run by command then.</summary>
+    private static async ValueTask<bool> EndsByCommandAsync(Task wait, AttachedBuild[] builds, CancellationToken token)
+    {
+        await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        token.ThrowIfCancellationRequested();
+        return wait.IsCompletedSuccessfully && HaveWholeCommands(builds);
     }
 
     private static bool HaveWholeCommands(AttachedBuild[] builds) =>

@@ -171,6 +171,7 @@ internal sealed class PartitionServer(
         RpcKind.Branch => BranchRpc.Read(ref decoder),
         RpcKind.OrderedBuild => OrderedBuildRpc.Read(ref decoder),
         RpcKind.BuildStatuses => BuildStatusesRpc.Read(ref decoder),
+        RpcKind.SharedWait => SharedWaitRpc.Read(ref decoder),
         RpcKind.Lead => LeadRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),
         RpcKind.Truncation => TruncationQuery.Read(ref decoder),

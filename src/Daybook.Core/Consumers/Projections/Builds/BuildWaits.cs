@@ -20,6 +20,16 @@ internal static class BuildWaits
             ? Task.CompletedTask
             : ShownAsync(builds, position, cancellationToken);
 
+    /// <summary>Waits until readers see at least one of several commands. Beside another build, it waits for all of them.</summary>
+    /// <returns>For each command, whether they see it.</returns>
+    internal static async Task<bool[]> AnyShownAsync(AttachedBuild[] builds, IReadOnlyList<Position> outcomes, CancellationToken token)
+    {
+        if (builds is [{ IsCurrent: true, Runner.Merged: { } only }])
+            return await only.WaitForAnyAsync(outcomes, token).ConfigureAwait(false);
+        await Task.WhenAll(outcomes.Select(outcome => ShownAsync(builds, outcome, token))).ConfigureAwait(false);
+        return [.. outcomes.Select(static _ => true)];
+    }
+
     private static Task ShownByAllAsync(AttachedBuild[] builds, Position position, CancellationToken cancellationToken)
     {
         var waits = builds.Where(b => b.IsCurrent || (b.IsWhole && b.HasCaughtUp))

@@ -85,6 +85,14 @@ internal sealed class OrderedBatches : BatchSource
     public override Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
         _status.WaitAsync(at => at.Covers(position, untilReleased) || ThrowIfParked(position.Partition), cancellationToken);
 
+    /// <inheritdoc cref="BuildWaits.AnyShownAsync"/>
+    public async Task<bool[]> WaitForAnyAsync(IReadOnlyList<Position> outcomes, CancellationToken cancellationToken)
+    {
+        var reached = await _status.WaitAsync(
+            at => outcomes.Any(outcome => at.Covers(outcome) || ThrowIfParked(outcome.Partition)), cancellationToken).ConfigureAwait(false);
+        return [.. outcomes.Select(reached.Covers)];
+    }
+
     public override void Resume(Position? skip) => _status.Resume(skip);
 
     public override Exception CauseOf(Exception error) => _lead.Stopped ?? error;

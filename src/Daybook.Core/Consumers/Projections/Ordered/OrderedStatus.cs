@@ -66,12 +66,18 @@ internal sealed class OrderedStatus(RunnerStatus whole, OrderedSource source, Or
 
     /// <summary>Waits until the checkpoint meets a condition. One from before the call may have been lost since, so it is confirmed.
     /// </summary>
-    public async Task WaitAsync(Func<OrderedCheckpoint, bool> isEnough, CancellationToken cancellationToken)
+    /// <returns>The checkpoint that meets it.</returns>
+    public async Task<OrderedCheckpoint> WaitAsync(Func<OrderedCheckpoint, bool> isEnough, CancellationToken cancellationToken)
     {
         if (_checkpoint is var at && isEnough(at))
             await whole.ConfirmAsync(at.Sum.Plus(-1), cancellationToken).ConfigureAwait(false);
-        for (var seen = Changes; !isEnough(_checkpoint); seen = Changes)
+        while (true)
+        {
+            var seen = Changes;
+            if (_checkpoint is var reached && isEnough(reached))
+                return reached;
             await whole.PassedAsync(seen, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>All partitions are parked together, so a caller may retry each of them: only the first call finds it parked.</summary>

@@ -38,6 +38,9 @@ internal interface IRunningBuilds
     /// <inheritdoc cref="OrderedBuildRpc"/>
     ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken);
 
+    /// <inheritdoc cref="SharedWaitRpc"/>
+    ValueTask<bool[]> WaitForAnyAsync(ProjectionId projection, IReadOnlyList<Position> outcomes, CancellationToken cancellationToken);
+
     /// <summary>Has a command carried out wherever the projection runs.</summary>
     ValueTask SendAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken);
 

@@ -46,6 +46,7 @@ internal enum RpcKind : byte
     Claimant = 45,
     ClaimingSurvey = 46,
     Query = 47,
+    SharedWait = 48,
 }
 
 /// <summary>A request to the owner of a partition in another process. Each kind defines its wire format and that of its response.</summary>
