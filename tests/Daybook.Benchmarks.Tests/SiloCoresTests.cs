@@ -49,6 +49,26 @@ public sealed class SiloCoresTests
         }
     }));
 
+    /// <summary>Each lap of the meter costs a step: one before the parts, one for each part, and one after them.</summary>
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(5, 1)]
+    [InlineData(6, 2)]
+    [InlineData(20, 4)]
+    public void Concurrent_parts_use_the_work_items_thread_and_four_helpers(int parts, int steps)
+    {
+        _silo.Meter = new WorkMeter(_cluster.Time, () => s_step);
+
+        var time = TimeOf(() => _silo.Queue(new Work(() =>
+        {
+            _silo.Run(parts, _ => { });
+            _silo.Afterwards(() => _end = _cluster.Time.GetTimestamp());
+        })));
+
+        Assert.InRange(time / s_step, 2 + steps, 2.1 + steps);
+        Assert.Equal((2 + parts) * s_step, _silo.CpuTime);
+    }
+
     private async Task LoopAsync(TaskCompletionSource[] inputs)
     {
         foreach (var input in inputs)

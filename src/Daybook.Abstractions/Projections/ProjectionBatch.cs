@@ -30,8 +30,8 @@ public sealed record ProjectionBatch(
     /// <summary>Whether it has events of all partitions, for code that expects those of one.</summary>
     internal bool NeedsSplitting { get; init; }
 
-    /// <summary>Whether its events may be applied to different documents at the same time.</summary>
-    internal bool FoldsConcurrently { get; init; }
+    /// <summary>Applies its events to different documents at the same time; null if that is not allowed.</summary>
+    internal Scheduling.IPartRunner? FoldRunner { get; init; }
 
     /// <summary>The batches for a projection's own code: itself, or each sequence of events of one partition.</summary>
     internal IEnumerable<ProjectionBatch> Parts()

@@ -1,5 +1,4 @@
 using Daybook.Memory;
-using Daybook.Projections.Memory;
 using Daybook.Scheduling;
 using Daybook.Testing.Simulation;
 
@@ -40,7 +39,7 @@ internal sealed class SiloCluster
 
     public MemoryCoordinator Records { get; }
 
-    public MemoryProjections Documents { get; } = new() { IsShared = true };
+    public SharedDocuments Documents { get; } = new();
 
     public ReadModelLags Lags { get; }
 

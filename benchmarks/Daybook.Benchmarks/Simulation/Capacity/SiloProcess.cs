@@ -8,7 +8,7 @@ namespace Daybook.Benchmarks.Simulation.Capacity;
 /// one of <see cref="Cores"/> cores, and what it queues or sends appears when it ends.
 /// </summary>
 /// <param name="cluster">Runs all processes.</param>
-internal sealed class SiloProcess(SimulatedScheduler cluster) : TimedProcess(cluster), IThreadPoolWorkItem
+internal sealed class SiloProcess(SimulatedScheduler cluster) : TimedProcess(cluster), IThreadPoolWorkItem, IPartRunner
 {
     public const int Cores = 8;
 
@@ -21,6 +21,9 @@ internal sealed class SiloProcess(SimulatedScheduler cluster) : TimedProcess(clu
     /// <summary>The work items that have not ended, and how often each was due again meanwhile. A partition is one item for all its turns,
     /// and so never has two cores.</summary>
     private readonly Dictionary<IThreadPoolWorkItem, int> _running = new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>The timestamp from which each thread that helps with concurrent parts is free.</summary>
+    private readonly long[] _helpersFreeAt = new long[Cores / 2];
 
     /// <summary>What the work item that is being metered has caused; null outside of one.</summary>
     private List<Action>? _effects;
@@ -36,6 +39,8 @@ internal sealed class SiloProcess(SimulatedScheduler cluster) : TimedProcess(clu
 
     /// <summary>The CPU time of all metered work so far.</summary>
     public TimeSpan CpuTime { get; private set; }
+
+    public int Helpers => _helpersFreeAt.Length;
 
     public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false) => Afterwards(() => Add(_ready, work));
 
@@ -53,6 +58,17 @@ internal sealed class SiloProcess(SimulatedScheduler cluster) : TimedProcess(clu
             effect();
         else
             _effects.Add(effect);
+    }
+
+    public void Run(int count, Action<int> run)
+    {
+        if (Meter is { } meter && _effects is not null)
+        {
+            meter.RunParts(count, run, _helpersFreeAt);
+            return;
+        }
+        for (var part = 0; part < count; part++)
+            run(part);
     }
 
     void IThreadPoolWorkItem.Execute()

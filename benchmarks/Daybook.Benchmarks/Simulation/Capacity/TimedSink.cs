@@ -1,5 +1,4 @@
 using Daybook.Projections;
-using Daybook.Projections.Memory;
 using Daybook.Reactions;
 
 #pragma warning disable DAYBOOK900 // writes are gathered as on PostgreSQL
@@ -8,7 +7,7 @@ namespace Daybook.Benchmarks.Simulation.Capacity;
 
 /// <summary>The shared read models as one silo sees them. Each call takes as long as a ledger write, whatever its size and however many
 /// are in flight, so the database is never the limit.</summary>
-internal sealed class TimedSink(MemoryProjections documents, SiloProcess process, ReadModelLags lags)
+internal sealed class TimedSink(SharedDocuments documents, SiloProcess process, ReadModelLags lags)
     : IProjectionSink, ICheckpointSink, IRollbackAwareSink
 {
     /// <summary>What the driver costs for one transaction.</summary>
@@ -20,14 +19,17 @@ internal sealed class TimedSink(MemoryProjections documents, SiloProcess process
     public bool CanRollBack => false;
 
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
-        where TDocument : class => new TimedWriter(documents.Writer(projection), e => !projection.KeysOf(e).Any(), process, lags);
+        where TDocument : class => new TimedWriter(
+            documents.Sorted.Writer(projection), documents.HashedOf(projection), e => !projection.KeysOf(e).Any(), process, lags);
 
     public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
-        where TDocument : class => documents.ReadModel(projection);
+        where TDocument : class => documents.HashedOf(projection) ?? documents.Sorted.ReadModel(projection);
 
-    public ICheckpoints Checkpoints(string name) => documents.Checkpoints(name);
+    public ICheckpoints Checkpoints(string name) => documents.Sorted.Checkpoints(name);
 
-    private sealed class TimedWriter(IProjectionWriter writer, Func<ProjectedEvent, bool> ignores, SiloProcess process, ReadModelLags lags)
+    /// <summary>If it has hashed documents, those get the events, and the writer keeps only the claims and checkpoints.</summary>
+    private sealed class TimedWriter(
+        IProjectionWriter writer, IHashedDocuments? hashed, Func<ProjectedEvent, bool> ignores, SiloProcess process, ReadModelLags lags)
         : IAtomicWriter, IOrderedWriter, IGroupedWriter, IBulkClaims
     {
         public ProjectionId Projection => writer.Projection;
@@ -89,22 +91,27 @@ internal sealed class TimedSink(MemoryProjections documents, SiloProcess process
         public async ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
         {
             await WriteAsync(batch.Whole, batch.Gathered, s_transactionCpu);
-            await ((IAtomicWriter)writer).ApplyAsync(batch, cancellationToken);
+            await ((IAtomicWriter)writer).ApplyAsync(batch with { Whole = ForWriter(batch.Whole) }, cancellationToken);
+            hashed?.ApplyMerged(batch.Whole);
         }
 
         public async ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
         {
             await WriteAsync(batch, gathered: null, s_transactionCpu);
-            await writer.ApplyAsync(batch, cancellationToken);
+            await writer.ApplyAsync(ForWriter(batch), cancellationToken);
+            hashed?.Apply(batch);
         }
 
         public async ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)
         {
             await WriteAsync(batch, gathered, s_sharedCpu);
-            await writer.ApplyAsync(batch, cancellationToken);
+            await writer.ApplyAsync(ForWriter(batch), cancellationToken);
+            hashed?.Apply(batch);
         }
 
         public ValueTask FlushAsync(CancellationToken cancellationToken = default) => writer.FlushAsync(cancellationToken);
+
+        private ProjectionBatch ForWriter(ProjectionBatch batch) => hashed is null ? batch : batch with { Events = [] };
 
         private async Task WriteAsync(ProjectionBatch batch, Task? gathered, TimeSpan cpu)
         {

@@ -17,6 +17,9 @@ internal sealed class WorkSlice(long start)
 /// </summary>
 internal sealed class WorkMeter
 {
+    /// <summary>What it takes to wake a helper thread.</summary>
+    private static readonly TimeSpan s_wakeUp = TimeSpan.FromMicroseconds(50);
+
     private readonly TimeProvider _time;
     private readonly Func<TimeSpan> _lap;
 
@@ -52,6 +55,29 @@ internal sealed class WorkMeter
             return;
         _running.Cpu += cpu;
         _running.End += cpu.Ticks;
+    }
+
+    /// <summary>Runs the parts of the running work item. Each counts for the thread that is free first, the item's own or a helper. All of
+    /// their CPU time is charged, but the item continues when the last thread ends.</summary>
+    /// <param name="count">The number of parts.</param>
+    /// <param name="run">Runs one.</param>
+    /// <param name="helpersFreeAt">The timestamp from which each helper is free. It is updated.</param>
+    public void RunParts(int count, Action<int> run, long[] helpersFreeAt)
+    {
+        Spend(_lap());
+        var slice = _running!;
+        var ownFreeAt = slice.End;
+        var wokenAt = slice.End + s_wakeUp.Ticks;
+        for (var part = 0; part < count; part++)
+        {
+            run(part);
+            var cpu = _lap();
+            var helper = Array.IndexOf(helpersFreeAt, helpersFreeAt.Min());
+            var helperStart = Math.Max(helpersFreeAt[helper], wokenAt);
+            var end = helperStart < ownFreeAt ? helpersFreeAt[helper] = helperStart + cpu.Ticks : ownFreeAt += cpu.Ticks;
+            slice.Cpu += cpu;
+            slice.End = Math.Max(slice.End, end);
+        }
     }
 
     private void OnContextChanged(AsyncLocalValueChangedArgs<WorkSlice?> change)

@@ -41,11 +41,11 @@ internal static class BatchDecoder
     internal static DecodedBatch DecodeMerged(
         List<RecordedEvent> events, string projection, ProjectionRunnerContext context, Func<RecordedEvent, bool> skips)
     {
-        var count = context.HasThreads ? ConcurrentParts.CountFor(events.Count) : 1;
+        var count = context.PartRunner?.CountFor(events.Count) ?? 1;
         if (count == 1)
             return DecodeAll(events);
         var parts = new DecodedBatch[count];
-        ConcurrentParts.Run(count, part => parts[part] = DecodeAll(events[StartOf(part)..StartOf(part + 1)]));
+        context.PartRunner!.Run(count, part => parts[part] = DecodeAll(events[StartOf(part)..StartOf(part + 1)]));
         var whole = new DecodedBatch(default, default, new List<ProjectedEvent>(events.Count));
         foreach (var part in parts)
         {

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
@@ -6,11 +7,11 @@ namespace Daybook.Projections;
 public sealed partial class DocumentFold<TDocument>
 {
     /// <summary>Throws the error that a single thread would have met first, so that the projection parks at the same event.</summary>
-    private void ApplyInParts(int count)
+    private void ApplyInParts(IPartRunner runner, int count)
     {
         var parts = SplitTouches(count);
         var failures = new PartFailure?[count];
-        ConcurrentParts.Run(count, part => failures[part] = ApplyPart(parts[part]));
+        runner.Run(count, part => failures[part] = ApplyPart(parts[part]));
         failures.MinBy(static failure => failure?.Touch ?? int.MaxValue)?.Error.Throw();
     }
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
@@ -31,7 +32,7 @@ public sealed partial class DocumentFold<TDocument>(
     private readonly List<string> _deleted = [];
     private readonly List<ProjectedEvent>? _unplanned = projection is ILookupProjection<TDocument> ? [] : null;
     private ILookup<DocumentSlot<TDocument>, int>? _eventsBySlot;
-    private bool _isConcurrent;
+    private IPartRunner? _runner;
     private int _mostKeys;
     private int _planned;
     private int _lastSlots;
@@ -93,7 +94,7 @@ public sealed partial class DocumentFold<TDocument>(
         _events.Clear();
         _touches.Clear();
         (_eventsBySlot, _mostKeys) = (null, 0);
-        _isConcurrent = batch.FoldsConcurrently;
+        _runner = batch.FoldRunner;
         _events.EnsureCapacity(batch.Events.Count);
         _touches.EnsureCapacity(batch.Events.Count);
         _slots.EnsureCapacity(Math.Min(_lastSlots, batch.Events.Count));
@@ -123,9 +124,9 @@ public sealed partial class DocumentFold<TDocument>(
     {
         if (HasLookups)
             throw DocumentLookups.Unsupported();
-        if (_isConcurrent && ConcurrentParts.CountFor(_touches.Count) is > 1 and var parts)
+        if (_runner?.CountFor(_touches.Count) is > 1 and var parts)
         {
-            ApplyInParts(parts);
+            ApplyInParts(_runner, parts);
             return;
         }
         for (var (index, touch) = (0, 0); index < _events.Count; index++)

@@ -39,8 +39,9 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind { get; private set; }
 
-    /// <summary>False under a custom scheduler, which must run all work itself.</summary>
-    internal bool HasThreads => ReferenceEquals(Scheduler, Scheduler.ThreadPool);
+    /// <summary>Null under a custom scheduler that must run all work on its own threads.</summary>
+    internal IPartRunner? PartRunner =>
+        ReferenceEquals(Scheduler, Scheduler.ThreadPool) ? ConcurrentParts.Runner : Scheduler as IPartRunner;
 
     /// <summary>The holder of a consumer's batches. A paced build has its own, because it keeps them for long.</summary>
     internal MemoryHolder HolderOf(string consumer, bool isPaced = false) =>

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Common;
 using Daybook.Core.Consumers;
 using Daybook.Core.Partition;
+using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
@@ -21,7 +22,7 @@ internal sealed class OrderedBatches : BatchSource
     private readonly OrderedStatus _status;
     private readonly BuildOrder? _order;
     private readonly ParkedPartitions? _parked;
-    private readonly bool _foldsConcurrently;
+    private readonly IPartRunner? _foldRunner;
     private volatile OrderedReader? _reader;
     private volatile MergedBatch? _batch;
     private bool _seeksCommit; // a participant's event has failed, and parks at the record that commits it
@@ -41,8 +42,8 @@ internal sealed class OrderedBatches : BatchSource
         _context = setup.Context;
         _order = order;
         _parked = parked;
-        _foldsConcurrently = _context.HasThreads
-            && EventAudience.In(_context, _writer.Projection.Name).Order is { FoldsConcurrently: true };
+        var foldsConcurrently = EventAudience.In(_context, _writer.Projection.Name).Order is { FoldsConcurrently: true };
+        _foldRunner = foldsConcurrently ? _context.PartRunner : null;
         _limit = setup.Build.Feed is { } bound ? new BuildLimit(bound, source.Partitions, Epoch) : null;
         _heads = new OrderedHeads(source, _limit);
         Status = new RunnerStatus(this, lead) { Progress = () => _status!.Changes };
@@ -217,8 +218,8 @@ internal sealed class OrderedBatches : BatchSource
         var batch = _status.Checkpoint.To(next, Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
         if (mark is { View: ProjectionOrder.ByRecord } && _order!.Rule.SplitsBatches)
             batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
-        if (_foldsConcurrently)
-            batch = batch with { Whole = batch.Whole with { FoldsConcurrently = true } };
+        if (_foldRunner is not null)
+            batch = batch with { Whole = batch.Whole with { FoldRunner = _foldRunner } };
         using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
         await ConsumerThreads.CallAsync(
             _context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))

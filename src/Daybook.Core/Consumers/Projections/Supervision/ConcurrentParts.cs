@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
+using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
@@ -11,12 +12,6 @@ namespace Daybook.Projections;
 [SuppressMessage("Design", "CA1001", Justification = "The event has no wait handle, and a helper may still be setting it.")]
 internal sealed class ConcurrentParts : IThreadPoolWorkItem
 {
-    /// <summary>Fewer events are not worth waking a thread.</summary>
-    private const int LeastEvents = 64;
-
-    /// <summary>With several parts each, a thread that starts late or is preempted delays the end only a little.</summary>
-    private const int PartsPerThread = 4;
-
     private static int s_helpers;
 
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
@@ -33,13 +28,9 @@ internal sealed class ConcurrentParts : IThreadPoolWorkItem
         _unfinished = count;
     }
 
-    /// <summary>Into how many parts to split the work for a number of events; at least 1.</summary>
-    public static int CountFor(int events) => Math.Clamp(events / LeastEvents, 1, PartsPerThread * (ConsumerThreads.PoolShare + 1));
+    public static IPartRunner Runner { get; } = new OnSpareThreads();
 
-    /// <summary>Returns when all parts have ended. If some have failed, it throws the exception of the one with the lowest number.
-    /// </summary>
-    /// <param name="count">The number of parts; at least 1.</param>
-    /// <param name="run">Runs the part with a number, from 0.</param>
+    /// <inheritdoc cref="IPartRunner.Run"/>
     public static void Run(int count, Action<int> run)
     {
         var parts = new ConcurrentParts(count, run);
@@ -85,4 +76,11 @@ internal sealed class ConcurrentParts : IThreadPoolWorkItem
     }
 
     private int TakeNext() => Interlocked.Increment(ref _taken) - 1;
+
+    private sealed class OnSpareThreads : IPartRunner
+    {
+        public int Helpers => ConsumerThreads.PoolShare;
+
+        void IPartRunner.Run(int count, Action<int> run) => Run(count, run);
+    }
 }
