@@ -24,6 +24,9 @@ internal sealed record BenchmarkArguments
     /// <summary>How often a comparison with peers measures each system.</summary>
     public int Rounds { get; init; } = 3;
 
+    /// <summary>For how many seconds silos get load before they are measured.</summary>
+    public int SiloWarmUp { get; init; } = 30;
+
     /// <summary>The peers that a comparison measures besides its first system; empty for all.</summary>
     public IReadOnlyList<string> Peers { get; init; } = [];
 

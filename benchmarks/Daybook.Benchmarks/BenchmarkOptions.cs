@@ -25,6 +25,8 @@ internal sealed class BenchmarkOptions
         DefaultValueFactory = _ => s_default.Listen };
     private readonly Option<int> _inFlight = Positive("--clients", "Clients, each with one request in flight.", 0);
     private readonly Option<int> _rounds = Positive("--rounds", "How often a comparison measures each system.", s_default.Rounds);
+    private readonly Option<int> _siloWarmUp =
+        Positive("--silo-warm-up", "Seconds of load before silos are measured.", s_default.SiloWarmUp);
     private readonly Option<string[]> _peers = new("--peers") { HelpName = "NAME", AllowMultipleArgumentsPerToken = true,
         Description = "The peers that a comparison measures; all by default." };
     private readonly Option<int> _accounts = Positive("--accounts", "How many aggregates there are; 100000 with --groups.",
@@ -87,6 +89,7 @@ internal sealed class BenchmarkOptions
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
             _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing, _byPartition, _rateOnly,
+            _siloWarmUp,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -126,6 +129,7 @@ internal sealed class BenchmarkOptions
         Listen = words.GetRequiredValue(_listen),
         InFlight = words.GetValue(_inFlight) is var clients and > 0 ? clients : null,
         Rounds = words.GetValue(_rounds),
+        SiloWarmUp = words.GetValue(_siloWarmUp),
         Peers = words.GetValue(_peers) ?? [],
         Accounts = words.GetValue(_groups) > 0 && words.GetResult(_accounts) is not { Implicit: false }
             ? AccountGroups.DefaultAccounts

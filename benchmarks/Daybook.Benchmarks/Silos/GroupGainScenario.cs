@@ -31,7 +31,7 @@ internal sealed class GroupGainScenario : IScenario
     {
         await BenchmarkBook.OpenAccountsAsync(bench.Book, arguments.Accounts, arguments.Groups);
         var transfer = TransferScenario.Operation(bench.Book, arguments);
-        await ClosedLoop.MeasureAsync(arguments.InFlight ?? Clients, SiloScenario.WarmUpSeconds, transfer);
+        await ClosedLoop.MeasureAsync(arguments.InFlight ?? Clients, arguments.SiloWarmUp, transfer);
         return transfer;
     }
 

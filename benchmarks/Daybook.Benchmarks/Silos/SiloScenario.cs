@@ -10,7 +10,6 @@ namespace Daybook.Benchmarks.Silos;
 /// <param name="operation">The work.</param>
 internal sealed class SiloScenario(string name, Func<IDaybook, BenchmarkArguments, Func<int, ValueTask>> operation) : IScenario
 {
-    public const int WarmUpSeconds = 30; // three silos and a client compile for so long on two cores
     private const int Clients = 1000;
     private const double TooMuch = 1.5;
     private const int PlainSeconds = 4;
@@ -22,7 +21,7 @@ internal sealed class SiloScenario(string name, Func<IDaybook, BenchmarkArgument
         await BenchmarkBook.OpenAccountsAsync(bench.Book, arguments.Accounts, arguments.Groups);
         var send = operation(bench.Book, arguments);
         var fdatasync = DeviceProbe.FdatasyncP50(folder);
-        await ClosedLoop.MeasureAsync(clients, WarmUpSeconds, send);
+        await ClosedLoop.MeasureAsync(clients, arguments.SiloWarmUp, send);
         var before = bench.Cpu();
         var full = await ClosedLoop.MeasureAsync(clients, arguments.Seconds, send);
         var report = new Report(name, arguments.Json).Add("clients", clients).Add("accounts", arguments.Accounts)
