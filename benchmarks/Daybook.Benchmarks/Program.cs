@@ -46,6 +46,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["simulated-overload"] = new SimulatedOverloadScenario(),
 #if !WITHOUT_EDITION
     ["simulated-application"] = new Daybook.Benchmarks.Simulation.Capacity.SimulatedApplicationScenario(),
+    ["simulated-catchup"] = new Daybook.Benchmarks.Simulation.Capacity.SimulatedCatchUpScenario(),
 #endif
     ["zookeeper"] = new ZooKeeperScenario(),
     ["zookeeper-soak"] = new ZooKeeperSoakScenario(),

@@ -7,10 +7,14 @@ internal sealed class ReadModelLags(TimeProvider time)
 {
     private readonly Dictionary<string, Ages> _ages = Club.ReadModels.ToDictionary(name => name, _ => new Ages(time.GetUtcNow()));
 
+    /// <summary>How many events the read models have got, each counted once for each read model.</summary>
+    public long Written { get; private set; }
+
     public void NoteWritten(string projection, IReadOnlyList<ProjectedEvent> events)
     {
         if (!_ages.TryGetValue(projection, out var ages))
             return;
+        Written += events.Count;
         foreach (var written in events)
         {
             ages.Last = written.Recorded.Metadata.Time;

@@ -24,6 +24,9 @@ internal sealed class SharedDocuments
     /// <summary>Has all claims and checkpoints, and the engine's own tables, which are read by ranges of keys.</summary>
     public MemoryProjections Sorted { get; } = new() { IsShared = true };
 
+    /// <summary>Whether writes to the application's read models are held back.</summary>
+    public bool IsPaused { get; set; }
+
     /// <returns>Null for a table of the engine.</returns>
     public HashedDocuments<TDocument>? HashedOf<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class

@@ -20,7 +20,8 @@ internal sealed class TimedSink(SharedDocuments documents, SiloProcess process, 
 
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => new TimedWriter(
-            documents.Sorted.Writer(projection), documents.HashedOf(projection), e => !projection.KeysOf(e).Any(), process, lags);
+            documents.Sorted.Writer(projection), documents.HashedOf(projection), e => !projection.KeysOf(e).Any(),
+            documents, process, lags);
 
     public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => documents.HashedOf(projection) ?? documents.Sorted.ReadModel(projection);
@@ -29,7 +30,8 @@ internal sealed class TimedSink(SharedDocuments documents, SiloProcess process, 
 
     /// <summary>If it has hashed documents, those get the events, and the writer keeps only the claims and checkpoints.</summary>
     private sealed class TimedWriter(
-        IProjectionWriter writer, IHashedDocuments? hashed, Func<ProjectedEvent, bool> ignores, SiloProcess process, ReadModelLags lags)
+        IProjectionWriter writer, IHashedDocuments? hashed, Func<ProjectedEvent, bool> ignores, SharedDocuments documents,
+        SiloProcess process, ReadModelLags lags)
         : IAtomicWriter, IOrderedWriter, IGroupedWriter, IBulkClaims
     {
         public ProjectionId Projection => writer.Projection;
@@ -116,7 +118,9 @@ internal sealed class TimedSink(SharedDocuments documents, SiloProcess process, 
         private async Task WriteAsync(ProjectionBatch batch, Task? gathered, TimeSpan cpu)
         {
             await (gathered ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await RoundTripAsync(cpu);
+            do
+                await RoundTripAsync(cpu);
+            while (hashed is not null && documents.IsPaused);
             lags.NoteWritten(Projection.Name, batch.Events);
         }
 
