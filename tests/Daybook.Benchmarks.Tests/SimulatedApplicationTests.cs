@@ -44,6 +44,17 @@ public sealed class SimulatedApplicationTests(ITestOutputHelper output)
         Assert.InRange(share, 0.01, 0.25);
     }
 
+    [Fact]
+    public void Catch_up_measures_the_whole_backlog_of_each_build()
+    {
+        const int Commands = 1000;
+
+        var (events, cpu) = SimulatedCatchUpScenario.Measure(s_small with { Nodes = 2, Partitions = 8, Events = Commands });
+
+        Assert.InRange(events, Commands, Club.ReadModels.Count * 3 * Commands);
+        Assert.True(cpu > 0);
+    }
+
     /// <summary>Every work item costs the same here, instead of what it takes on this machine.</summary>
     [Fact]
     public void Rate_follows_the_cost_of_work()
