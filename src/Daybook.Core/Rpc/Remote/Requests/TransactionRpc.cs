@@ -48,6 +48,13 @@ internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTran
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no command was accepted there.</exception>
     private static async ValueTask<DecidedTransaction?> FindAsync(PartitionOwner owner, Position at, CancellationToken cancellationToken)
     {
+        if (at.Offset >= owner.Feed.Head)
+        {
+            // An owner that was replaced knows an earlier end, and fails here.
+            var confirm = new ConfirmRequest(owner.Journal.Epoch);
+            owner.Post(confirm);
+            await confirm.AnswerAsync(cancellationToken).ConfigureAwait(false);
+        }
         if (at.Offset < owner.Feed.Head)
         {
             await foreach (var entry in owner.Journal.ReadAsync(at.Offset, at.Offset.Plus(1), cancellationToken).ConfigureAwait(false))
