@@ -23,7 +23,7 @@ internal sealed class OrderDesk(SchemaName schema, ProjectionHost host, Transact
         var pending = await PendingAsync(connection, cancellationToken).ConfigureAwait(false);
         foreach (var order in pending)
         {
-            if (!host.Status.Any(order.IsFor))
+            if (!host.Runs.Any(order.IsFor))
                 continue;
             await using var transaction = await connection.BeginMarkedAsync(cancellationToken).ConfigureAwait(false);
             if (await connection.ScalarAsync(

@@ -98,7 +98,51 @@ public sealed class SiloWaitTests
     public void Reply_waits_on_each_partition_for_a_build_by_record() => Assert.True(CountRequests<ByRecord>() > Commands);
 
     [Theory, InlineData(0), InlineData(5)]
-    public void Build_of_the_edition_stops_on_all_silos_and_resumes_at_the_owner_of_its_event(int lead) => Run<Strict>(lead, SkipAsync);
+    public void Build_of_the_edition_stops_on_all_silos_and_resumes_at_any(int lead) => Run<Strict>(lead, SkipAsync);
+
+    [Fact]
+    public void Former_owner_neither_lists_nor_resumes_a_partition() => Run<ByPartition>(lead: 0, (_, silos) =>
+    {
+        Assert.Contains(silos.SelectMany(silo => silo.Partitions), each => each.Epoch?.Value > 1); // it has moved at a join
+
+        foreach (var silo in silos)
+        {
+            var partitions = silo.Partitions.ToLookup(each => each.IsOwned, each => each.Partition);
+            Assert.Equal(partitions[true], silo.Projections.Status.Select(status => status.Partition).Distinct());
+            Assert.All(partitions[false], other =>
+                Assert.Equal(ErrorCode.NotOwner, Assert.Throws<DaybookException>(() => silo.Projections.Retry("chain", other)).Code));
+        }
+        return Task.CompletedTask;
+    });
+
+    [Fact]
+    public void Wait_for_an_outcome_of_another_book_fails_on_every_silo() => Run<ChainProjection>(lead: 5, async (cluster, silos) =>
+    {
+        var foreign = new Outcome.Accepted(cluster.NewId(), new Position(new PartitionId(99), default), default);
+        foreach (var silo in silos)
+        {
+            var error = await Assert.ThrowsAsync<DaybookException>(async () => await silo.Projections.WaitForAsync("chain", foreign));
+            Assert.Equal(ErrorCode.InvalidArgument, error.Code);
+        }
+    });
+
+    [Fact]
+    public void Replaced_owner_does_not_deny_a_command_that_it_lacks() => Run<ByPartition>(lead: 0, async (cluster, silos) =>
+    {
+        var former = OwnerOf(silos, 3);
+        var beyond = new TransactionRpc(new Position(new PartitionId(3), new JournalOffset(1000)));
+        Assert.Equal(ErrorCode.InvalidArgument, (await AskAsync()).Code);
+
+        cluster.Nodes.Single(node => node.Book == former).ExpireUnnoticed(TimeSpan.FromMinutes(1));
+        while (!silos.Any(silo => silo != former && silo.Engine.Router.Owns(beyond.Partition)))
+            await Task.Delay(TimeSpan.FromMilliseconds(10), cluster.Time);
+
+        Assert.True(former.Engine.Router.Owns(beyond.Partition));
+        Assert.True((await AskAsync()).IsTransient);
+
+        Task<DaybookException> AskAsync() =>
+            Assert.ThrowsAsync<DaybookException>(async () => await beyond.ExecuteAsync(former.Engine.Local, default));
+    });
 
     private static async Task SkipAsync(SimulatedCluster cluster, Book[] silos)
     {
@@ -110,11 +154,11 @@ public sealed class SiloWaitTests
             while (silos.SelectMany(Owned).Any(status => status.State != ProjectionState.Parked))
                 await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
 
-            var owner = silos.Single(silo => Owned(silo).Any(status => status.ParkedAt is not null));
-            owner.Projections.Skip("chain", Owned(owner).Single(status => status.ParkedAt is not null).ParkedAt!.Position);
-            await owner.Projections.WaitForAsync("chain", later);
+            var caller = silos[bell / 2];
+            caller.Projections.Skip("chain", silos.SelectMany(Owned).Single(status => status.ParkedAt is not null).ParkedAt!.Position);
+            await caller.Projections.WaitForAsync("chain", later);
 
-            Assert.Equal(2 * (bell + 1), (await owner.ReadModel<Chain>().GetAsync(Chain.Key))!.Count);
+            Assert.Equal(2 * (bell + 1), (await caller.ReadModel<Chain>().GetAsync(Chain.Key))!.Count);
             while (silos.SelectMany(Owned).Any(status => status.State != ProjectionState.Running))
                 await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
         }
@@ -122,8 +166,7 @@ public sealed class SiloWaitTests
 
     private static Book OwnerOf(Book[] silos, int partition) => silos.Single(silo => silo.Engine.Router.Owns(new PartitionId(partition)));
 
-    private static IEnumerable<ProjectionStatus> Owned(Book silo) =>
-        silo.Projections.Status.Where(status => silo.Engine.Router.Owns(status.Partition));
+    private static IEnumerable<ProjectionStatus> Owned(Book silo) => silo.Projections.Status;
 
     /// <summary>Each silo sends a third of the commands. The polls for statuses are not counted: they do not depend on replies.</summary>
     private int CountRequests<TChain>(int lead = 0)
@@ -188,6 +231,9 @@ public sealed class SiloWaitTests
 
     [Projection("chain", Order = ProjectionOrder.ByRecord)]
     private sealed class ByRecord : ChainProjection;
+
+    [Projection("chain", Order = ProjectionOrder.ByPartition)]
+    private sealed class ByPartition : ChainProjection;
 
     [Projection("chain")]
     private sealed class ByNumber : ChainProjection, IDocumentProjection<Chain>

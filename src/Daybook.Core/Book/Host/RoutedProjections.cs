@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -36,6 +37,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
         if (outcome is not Outcome.Accepted accepted)
             return;
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        RequestCheck.Position(accepted.Position, client.Partitions.Map.Count);
         await client.Replies.Projections.ForCommandAsync(Stored(projection, client), accepted, sinceRound: null, cancellationToken)
             .ConfigureAwait(false);
     }

@@ -14,6 +14,9 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 
     internal AttachedBuild[] Builds => _builds;
 
+    /// <summary>Whether one of several owners has lost the partition. That is routine, so it reports nothing of it.</summary>
+    internal bool HasMoved => Source is { IsSpread: true } && feed is PartitionFeed { IsStopped: true };
+
     /// <summary>Where the book notes read models that lack events; null outside a book.</summary>
     internal IncompleteRecord? Incomplete { get; init; }
 
@@ -141,6 +144,17 @@ internal sealed class AttachedBuild(ProjectionBuild build, RunnerJob job)
 
     internal Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
         Handle.WaitAsync(job, position, untilReleased: false, cancellationToken);
+
+    /// <summary>Only the runner and the partition's owner know the event at which an ordered build is parked.</summary>
+    internal bool MayBeParked(PartitionId partition, Position? at)
+    {
+        if (partition == job.Partition || Handle.Order is null)
+            return Statuses.Any(IsParked);
+        return Handle.Lead?.Runs.Any(status => status.Partition == partition && IsParked(status))
+            ?? Statuses.Any(status => status.State == ProjectionState.Parked);
+
+        bool IsParked(ProjectionStatus status) => status.State == ProjectionState.Parked && (at is null || status.ParkedAt?.Position == at);
+    }
 
     internal bool IsOf(ProjectionBuild other) => ReferenceEquals(build.Writer, other.Writer);
 

@@ -44,16 +44,17 @@ public sealed partial class ProjectionHost(
     public IReadOnlyList<ProjectionId> Registered => _builds.Registered;
 
     /// <inheritdoc/>
-    public IReadOnlyList<ProjectionStatus> Status => StatusBy(static build => build.Statuses);
+    public IReadOnlyList<ProjectionStatus> Status =>
+        StatusBy(_attached.Values.Where(static attached => !attached.HasMoved), static build => build.Statuses);
 
     /// <summary>The status of each projection that is running in this process, for each partition.</summary>
     /// <remarks>A build that follows the book's order is listed for every partition or for none.</remarks>
     [Experimental("DAYBOOK900")]
-    public IReadOnlyList<ProjectionStatus> Runs => StatusBy(static build => build.Runs);
+    public IReadOnlyList<ProjectionStatus> Runs => StatusBy(_attached.Values, static build => build.Runs);
 
-    private List<ProjectionStatus> StatusBy(Func<AttachedBuild, IEnumerable<ProjectionStatus>> of) =>
+    private List<ProjectionStatus> StatusBy(IEnumerable<AttachedPartition> partitions, Func<AttachedBuild, IEnumerable<ProjectionStatus>> of) =>
     [
-        .. StandIns.Statuses.Concat(_attached.Values.SelectMany(a => a.Builds).SelectMany(of))
+        .. StandIns.Statuses.Concat(partitions.SelectMany(a => a.Builds).SelectMany(of))
             .DistinctBy(s => (s.Projection, s.Partition, s.Build)) // a former owner keeps its stopped runners
             .OrderBy(s => s.Projection.Name, StringComparer.Ordinal).ThenBy(s => s.Partition).ThenBy(s => s.Build),
     ];
@@ -112,10 +113,11 @@ public sealed partial class ProjectionHost(
     }
 
     /// <inheritdoc/>
-    public void Retry(string projection, PartitionId partition) => Resume(FindAny(projection, partition), null);
+    public void Retry(string projection, PartitionId partition) => Resume(FindToResume(projection, partition), partition, null);
 
     /// <inheritdoc/>
-    public void Skip(string projection, Position position) => Resume(FindAny(projection, position.Partition), position);
+    public void Skip(string projection, Position position) =>
+        Resume(FindToResume(projection, position.Partition), position.Partition, position);
 
     /// <inheritdoc/>
     public async ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default)
@@ -149,7 +151,7 @@ public sealed partial class ProjectionHost(
     /// <param name="skip">The offset of the event to leave out; null to try it again.</param>
     /// <exception cref="DaybookException">As for <see cref="Retry"/> and <see cref="Skip"/>.</exception>
     public void Resume(string projection, int build, PartitionId partition, JournalOffset? skip) =>
-        Resume(Array.FindAll(FindAny(projection, partition), b => b.Writer.Build == build),
+        Resume(Array.FindAll(FindToResume(projection, partition), b => b.Writer.Build == build), partition,
             skip is { } offset ? new Position(partition, offset) : null);
 
     /// <summary>Stops all projections that this host runs, and waits for them to finish.</summary>
@@ -231,13 +233,30 @@ public sealed partial class ProjectionHost(
                 $"Partition {partition} is not owned here, so projection '{projection}' does not run on it here.");
     }
 
-    /// <summary>Resumes every build that is parked there; when none is, the first reports what it does instead.</summary>
-    private static void Resume(AttachedBuild[] builds, Position? skip)
+    /// <summary>The builds on a partition. If another process has it, they are the ordered ones that this process can resume.</summary>
+    private AttachedBuild[] FindToResume(string projection, PartitionId partition)
     {
-        var parked = Array.FindAll(builds,
-            b => b.Statuses.Any(s => s.State == ProjectionState.Parked && (skip is null || s.ParkedAt?.Position == skip)));
-        foreach (var build in parked.DefaultIfEmpty(builds[0]))
-            build.Handle.Resume(build.Job, build.Job.Partition, skip);
+        var runsOn = Atomic.Contains(projection) ? OrderedSource.First : partition;
+        if (_stopped || StandIns.Find(projection, runsOn) is not null || _attached.GetValueOrDefault(runsOn) is { HasMoved: false })
+            return FindAny(projection, partition);
+        _builds.Require(projection);
+        AttachedBuild[] builds =
+        [
+            .. StandIns.Builds.Concat(OwnedBuilds).Where(b => b.Projection.Name == projection && b.Handle.ResumesAnyPartition)
+                .DistinctBy(b => b.Writer),
+        ];
+        return builds.Length > 0
+            ? builds
+            : throw new DaybookException(ErrorCode.NotOwner,
+                $"Partition {runsOn} is not owned here, so projection '{projection}' does not run on it here. Make the call in the " +
+                "process that owns it, or use 'daybook projections' or the dashboard.");
+    }
+
+    /// <summary>Resumes every build that is parked there; when none is, the first reports what it does instead.</summary>
+    private static void Resume(AttachedBuild[] builds, PartitionId partition, Position? skip)
+    {
+        foreach (var build in Array.FindAll(builds, b => b.MayBeParked(partition, skip)).DefaultIfEmpty(builds[0]))
+            build.Handle.Resume(build.Job, partition, skip);
     }
 
     private static DaybookException Stopped(string what, Exception? cause = null) =>

@@ -24,6 +24,9 @@ internal sealed class BuildHandle(BuildOrder? order)
     /// <summary>The partition that leads the build. It is the first one if there is none, or it is not known yet.</summary>
     public PartitionId LeadPartition => order?.Lead?.Partition ?? OrderedSource.First;
 
+    /// <summary>Whether this process can resume the build on partitions that it does not own.</summary>
+    public bool ResumesAnyPartition => order is { IsOrdered: true } && (order.Rule.StopsAsAWhole || Lead is not null);
+
     /// <summary>Notes a job that begins to run all partitions. A former lead that begins late must not displace its successor.</summary>
     public void NoteLeading(RunnerJob job)
     {

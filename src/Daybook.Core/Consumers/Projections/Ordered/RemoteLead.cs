@@ -44,7 +44,9 @@ internal sealed class RemoteLead(IProjectionWriter writer, bool isStandIn, Build
     /// <inheritdoc cref="ProjectionRunner.Resume"/>
     public void Resume(Position? skip)
     {
-        if (Status is var status && (status.State != ProjectionState.Parked || (skip is not null && status.ParkedAt?.Position != skip)))
+        var status = Describe(Status);
+        var isOtherEvent = skip?.Partition == status.Partition && status.ParkedAt?.Position != skip; // the lead checks the others
+        if (status.State != ProjectionState.Parked || isOtherEvent)
             throw RunnerErrors.Refused(status, skip is null ? "is not parked" : $"is not parked at an event at {skip}");
         Queue(skip is null ? RunnerCommand.Retry : RunnerCommand.Skip, skip);
         _known = status with { State = ProjectionState.Starting, Error = null, Code = null, ParkedAt = null };

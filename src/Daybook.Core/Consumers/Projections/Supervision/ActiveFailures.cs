@@ -58,7 +58,9 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
             _shown.Add(_byActivity[activity] = failure = Classify(activity, error, text, offset, before));
         }
         Retries.NoteSurvived(failure.Spot);
-        run.Context.Logger.StateChanged(consumer.Label, partition, failure.State, offset, text, ExceptionText.Readable(error));
+        // The offset of an ordered build is the sum over all partitions.
+        var at = failure is { State: ProjectionState.Parked, Recorded: { } parked } ? parked.Position : new(partition, offset);
+        run.Context.Logger.StateChanged(consumer.Label, at.Partition, failure.State, at.Offset, text, ExceptionText.Readable(error));
         return failure;
     }
 
