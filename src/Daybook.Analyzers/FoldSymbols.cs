@@ -20,7 +20,7 @@ internal sealed class FoldSymbols
         IsPlainClass |= Applies.Any(method => method.ReturnsVoid);
         var constructors = IsPlainClass && !state.IsAbstract ? state.InstanceConstructors.ToArray() : [];
         Creates = OnePerEvent(usable["Create"].Concat(constructors.Where(each =>
-            each is { DeclaredAccessibility: Accessibility.Public, Parameters: [var only] } && EventSymbols.IsFolded(only.Type))));
+            each.DeclaredAccessibility == Accessibility.Public && ParametersOf(each) is [var only] && EventSymbols.IsFolded(only.Type))));
         StartsEmpty = Creates.Length == 0 && Applies.Any(method => method.IsStatic || method.ReturnsVoid)
             && constructors.Any(each => each.Parameters.IsEmpty);
     }
@@ -51,17 +51,27 @@ internal sealed class FoldSymbols
         _named.Where(method => !Applies.Contains(method, SymbolEqualityComparer.Default) && IsStaticApply(method) && !IsHelper(method));
 
     /// <summary>The parameter that takes the event.</summary>
-    public static IParameterSymbol EventOf(IMethodSymbol fold) => fold.Parameters is [var first, var second]
+    public static IParameterSymbol EventOf(IMethodSymbol fold) => ParametersOf(fold) is [var first, var second]
         && Symbols.Inherited(first.Type).Contains(fold.ContainingType, SymbolEqualityComparer.Default) ? second : fold.Parameters[0];
+
+    /// <summary>Whether its last parameter receives the event's stream, version and metadata.</summary>
+    public static bool TakesContext(IMethodSymbol fold) =>
+        fold.Parameters is [_, .., var last] && last.Type.ToDisplayString() == "Daybook.EventContext";
+
+    private static IParameterSymbol[] ParametersOf(IMethodSymbol fold) =>
+        [.. fold.Parameters.Take(fold.Parameters.Length - (TakesContext(fold) ? 1 : 0))];
 
     private static IMethodSymbol[] OnePerEvent(IEnumerable<IMethodSymbol> folds) =>
         [.. folds.GroupBy(fold => Symbols.CodeOf(EventOf(fold).Type)).Select(same => same.First())];
 
+    private static bool IsEnvelope(IParameterSymbol parameter) => parameter.Type.Name == "IEvent"
+        && parameter.Type.ContainingNamespace.ToDisplayString() is "JasperFx.Events" or "Marten.Events";
+
     private bool IsOwn(IParameterSymbol parameter) => SymbolEqualityComparer.Default.Equals(parameter.Type, _state);
 
     private bool IsStaticApply(IMethodSymbol method) =>
-        method is { Name: "Apply", IsStatic: true, DeclaredAccessibility: Accessibility.Public, Arity: 0, Parameters: [var one, var two] }
-        && IsOwn(one) != IsOwn(two) && EventSymbols.IsFolded(EventOf(method).Type)
+        method is { Name: "Apply", IsStatic: true, DeclaredAccessibility: Accessibility.Public, Arity: 0 }
+        && ParametersOf(method) is [var one, var two] && IsOwn(one) != IsOwn(two) && EventSymbols.IsFolded(EventOf(method).Type)
         && (method.ReturnsVoid || Symbols.Inherited(method.ReturnType).Contains(_state, SymbolEqualityComparer.Default));
 
     /// <summary>Whether the state folds the method's event with another method.</summary>
@@ -70,6 +80,8 @@ internal sealed class FoldSymbols
 
     private static string? WhyUnusable(IMethodSymbol method, INamedTypeSymbol state)
     {
+        if (method.Parameters.Any(IsEnvelope))
+            return "it takes Marten's IEvent; take the event itself, and an EventContext as the last parameter for its metadata";
         if (method.IsStatic != (method.Name == "Create"))
             return method.IsStatic ? "it must not be static, unless it is public and takes the event and the state"
                 : "it must be static, since it creates the initial state";
@@ -77,8 +89,8 @@ internal sealed class FoldSymbols
             return "it is not public; make it public";
         if (method.IsGenericMethod)
             return "it is generic; write one method for each event type, or for a base type of them";
-        if (method.Parameters.Length != 1 || method.Parameters[0].RefKind != RefKind.None || method.Parameters[0].Type.IsRefLikeType)
-            return "it must take one event by value, and nothing else";
+        if (ParametersOf(method).Length != 1 || method.Parameters[0].RefKind != RefKind.None || method.Parameters[0].Type.IsRefLikeType)
+            return "it must take one event by value, and nothing else apart from an EventContext";
         return Symbols.Inherited(method.ReturnType).Contains(state, SymbolEqualityComparer.Default)
             || method is { ReturnsVoid: true, IsStatic: false, IsAsync: false }
             ? null

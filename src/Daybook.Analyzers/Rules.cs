@@ -35,7 +35,7 @@ internal static class Rules
 
     public static readonly DiagnosticDescriptor Copied = new(
         "DAYBOOK007", "Mutable states are copied for each command",
-        "'{0}' is mutable, so the book serializes and deserializes the whole state '{1}' for each command; {2}",
+        "'{0}' is mutable, so the book copies the whole state '{1}' for each command; {2}",
         "Daybook", DiagnosticSeverity.Info, isEnabledByDefault: true, helpLinkUri: Page("DAYBOOK007"));
 
     public static readonly DiagnosticDescriptor Changed = Error(

@@ -9,7 +9,7 @@ public sealed class StateTests
     [InlineData("public string[] Count { get; init; } = [];", "make it an ImmutableList or ImmutableArray")]
     [InlineData("public DateTime Count { get; init; }", "make it a DateTimeOffset")]
     public async Task State_that_can_be_changed_is_found(string member, string cure) => Assert.Equal(
-        [$"'Count' is mutable, so the book serializes and deserializes the whole state 'Item' for each command; {cure}"],
+        [$"'Count' is mutable, so the book copies the whole state 'Item' for each command; {cure}"],
         await State(member).MessagesAsync("DAYBOOK007"));
 
     [Theory]

@@ -95,6 +95,13 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
             states.Add(looked);
             return $".Lookup<{Symbols.CodeOf(looked)}>()";
         }
+        if (parameter.Type is INamedTypeSymbol { TypeKind: TypeKind.Interface, Name: not "IReadOnlyDictionary" } service
+            && !new FoldSymbols(service).IsState)
+        {
+            findings.Refuse(parameter, "it is not a state, and a handler takes no services. Fetch the data in a class that implements " +
+                "IPrepare<TCommand, TResult>, and take the result as a [Prepared] parameter");
+            return null;
+        }
         var marked = parameter.Marks("KeyedByAttribute").FirstOrDefault()?.ConstructorArguments
             .SelectMany(argument => argument.Kind == TypedConstantKind.Array ? argument.Values : ImmutableArray.Create(argument))
             .Select(value => (string)value.Value!).ToArray();

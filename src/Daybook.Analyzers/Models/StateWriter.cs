@@ -34,39 +34,55 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
             findings.Refuse(state, $"it has no 'public static {state.Name} Create(TEvent)', so no event can create it");
         foreach (var fold in creates.Concat(applies))
             events.AddFolded(FoldSymbols.EventOf(fold).Type);
+        var deletions = Symbols.Inherited(state).SelectMany(each => each.GetMembers("ShouldDelete")).OfType<IMethodSymbol>().ToArray();
+        foreach (var parameter in deletions.SelectMany(rule => rule.Parameters).Where(each => EventSymbols.IsFolded(each.Type)))
+            events.AddFolded(parameter.Type);
+        var isWrapped = creates.Concat(applies).Any(FoldSymbols.TakesContext);
         var isPlainClass = folds.IsPlainClass || stored.NeedsPrivateSetters(state);
         var shapes = ShapeOf(state, new(SymbolEqualityComparer.Default));
         foreach (var shape in isPlainClass ? shapes.Append(state).SelectMany(Symbols.Inherited).Where(IsOwn) : shapes)
             findings.Write($"model.KeepShape<{Symbols.CodeOf(shape)}>();");
         var (type, isIdentity) = (Symbols.CodeOf(state), stored.AreIdentical(state, isPlainClass) ? "true" : "false");
-        var applied = applies.Select(fold => $"[{Key(fold)}] = static (s, e) => {Apply(fold, type, "")}");
+        var created = creates.Select(fold => $"[{Key(fold)}] = static e => {Create(fold, type, isWrapped)}");
+        var applied = applies.Select(fold => $"[{Key(fold)}] = static (s, e) => {Apply(fold, type, "", isWrapped)}");
         findings.Write($$"""
             model.AddState<{{type}}>("{{CategoryOf(state)}}", isIdentity: {{isIdentity}},
-                new() { {{string.Join(", ", creates.Select(fold => $"[{Key(fold)}] = static e => {Create(fold, type)}"))}} },
+                new() { {{string.Join(", ", created)}} },
                 new() { {{string.Join(", ", applied)}} }{{Unique(state)}});
             """);
         if (isPlainClass)
             findings.Write($"model.AsPlainClass<{type}>(setsId: {(folds.IsPlainClass ? "true" : "false")});");
+        if (isWrapped)
+            findings.Write($"model.WithContext<{type}>();");
+        if (deletions.Length > 0)
+            findings.Write($"model.KeepMethods<{type}>();");
     }
 
     private static bool IsOwn(ITypeSymbol type) => !PlainTypes.IsOfFramework(type);
 
     private static string Key(IMethodSymbol fold) => $"typeof({Symbols.CodeOf(FoldSymbols.EventOf(fold).Type)})";
 
-    private static string Event(IMethodSymbol fold) => $"({Symbols.CodeOf(FoldSymbols.EventOf(fold).Type)})e";
-
-    private static string Create(IMethodSymbol fold, string type) => fold.Name switch
+    /// <summary>The arguments of a fold. If one fold of a state takes a context, all receive their events in a wrapper.</summary>
+    private static string Arguments(IMethodSymbol fold, string type, bool isWrapped)
     {
-        "Create" => $"{type}.Create({Event(fold)})",
-        "Apply" => Apply(fold, type, $"var s = global::Daybook.Generated.ModelRegistration.Empty<{type}>(); "),
-        _ => $"new {type}({Event(fold)})",
+        const string Wrapper = "((global::Daybook.Generated.EventWithContext)e)";
+        var @event = FoldSymbols.EventOf(fold);
+        return string.Join(", ", fold.Parameters.Select(parameter =>
+            parameter.Ordinal == @event.Ordinal ? $"({Symbols.CodeOf(@event.Type)}){(isWrapped ? $"{Wrapper}.Event" : "e")}"
+            : FoldSymbols.TakesContext(fold) && parameter.Ordinal == fold.Parameters.Length - 1 ? $"{Wrapper}.Context"
+            : $"({type})s"));
+    }
+
+    private static string Create(IMethodSymbol fold, string type, bool isWrapped) => fold.Name switch
+    {
+        "Create" => $"{type}.Create({Arguments(fold, type, isWrapped)})",
+        "Apply" => Apply(fold, type, $"var s = global::Daybook.Generated.ModelRegistration.Empty<{type}>(); ", isWrapped),
+        _ => $"new {type}({Arguments(fold, type, isWrapped)})",
     };
 
-    private static string Apply(IMethodSymbol fold, string type, string before)
+    private static string Apply(IMethodSymbol fold, string type, string before, bool isWrapped)
     {
-        var call = !fold.IsStatic ? $"(({type})s).Apply({Event(fold)})"
-            : FoldSymbols.EventOf(fold).Ordinal == 0 ? $"{type}.Apply({Event(fold)}, ({type})s)"
-            : $"{type}.Apply(({type})s, {Event(fold)})";
+        var call = $"{(fold.IsStatic ? type : $"(({type})s)")}.Apply({Arguments(fold, type, isWrapped)})";
         return fold.ReturnsVoid ? $"{{ {before}{call}; return s; }}" : before.Length > 0 ? $"{{ {before}return {call}; }}" : call;
     }
 

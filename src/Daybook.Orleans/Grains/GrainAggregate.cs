@@ -39,8 +39,10 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookCatalog catalog,
         switch (await AppendAsync(before, stored, cancellationToken))
         {
             case Outcome.Accepted accepted:
-                if (Known.Version < accepted.Version)
-                    Known = before with { Version = accepted.Version, State = _aggregate.Fold(before.Stream, before.State, stored) };
+                if (!_aggregate.FoldsWithoutMetadata)
+                    await RefreshAsync(CancellationToken.None);
+                else if (Known.Version < accepted.Version)
+                    Known = before with { Version = accepted.Version, State = _aggregate.Fold(before, stored) };
                 break;
             case Outcome.Conflict conflict:
                 throw new InconsistentStateException(

@@ -56,7 +56,6 @@ internal static class Carts
         public void Apply(Added e) => Lines[0].Add(e.Count);
     }
 
-    /// <summary>Only the serializer copies a queue.</summary>
     internal sealed class Queued : ICart
     {
         public Queue<Line> Waiting { get; } = [];

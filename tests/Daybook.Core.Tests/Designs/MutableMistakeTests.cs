@@ -1,5 +1,7 @@
 using System.Text.Json.Serialization;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
+using Daybook.Servers;
 using static Daybook.Core.Tests.Designs.Carts;
 
 namespace Daybook.Core.Tests.Designs;
@@ -7,15 +9,37 @@ namespace Daybook.Core.Tests.Designs;
 public sealed class MutableMistakeTests
 {
     [Theory]
+    [InlineData(typeof(Aliased), "'Aliased.Current' shares an object")]
+    [InlineData(typeof(Indexed), "shares an object")]
+    [InlineData(typeof(Boxed), "'Boxed._all[0]' is a 'Started'")]
+    [InlineData(typeof(Compared), "Use the default comparer")]
+    public async Task State_that_does_not_read_back_gets_one_warning_and_no_snapshot(Type form, string message)
+    {
+        var log = new LogLines();
+        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers<>).MakeGenericType(form))
+            .Configure(options => options.SnapshotEvery = 1).OpenAsync(logging: log);
+
+        for (var i = 0; i < 3; i++)
+            Assert.IsType<Outcome.Accepted>(await book.Send(new Start(1)));
+
+        await Wait.UntilAsync(() => log.Lines.Any(IsWarning), "the warning");
+        Assert.Contains(message, Assert.Single(log.Lines, IsWarning), StringComparison.Ordinal);
+
+        static bool IsWarning(string line) => line.Contains("gets no snapshots", StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(typeof(Aliased), "'All' and 'Current'")]
     [InlineData(typeof(Indexed), "'All' and 'ByOwner'")]
     [InlineData(typeof(Viewed), "'_all' and 'View'")]
     [InlineData(typeof(Boxed), "'_all' holds a Started")]
-    [InlineData(typeof(Compared), "Use the default comparer")]
-    public async Task State_that_a_copy_would_change_fails_its_command(Type form, string message)
+    public void Trimmed_program_fails_a_state_that_its_copy_would_change(Type form, string message)
     {
-        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers<>).MakeGenericType(form)).OpenAsync();
-        var error = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Start(1)));
+        var model = new DaybookBuilder().AddHandlers(typeof(Handlers<>).MakeGenericType(form)).BuildModel().Aggregate(form);
+        var trimmed = new SerializedStateForm(form, model.Form.Serializer!, isPlainClass: true);
+
+        var error = Assert.Throws<DaybookException>(() => trimmed.Keep(model.FoldOpen(null, new Started("ann"), default)));
+
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
 

@@ -34,7 +34,6 @@ public sealed class MutableStateTests
         var line = ((ICart)model.Form.Read(model.Form.Serialized(model.Form.Open(kept)!))).Lines.Single();
 
         Assert.Equal(("ann", 3), (line.Owner, line.Count));
-        Assert.Equal(form == typeof(Queued), Model.StateForm.KnownSizeOf(kept) is not null);
     }
 
     [Fact]

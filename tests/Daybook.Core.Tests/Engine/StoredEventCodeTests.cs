@@ -68,20 +68,15 @@ public sealed class StoredEventCodeTests : IDisposable
         }
     }
 
-    [Theory]
-    [InlineData(true, "did not return")]
-    [InlineData(false, "no such state")]
-    public async Task Serializer_that_cannot_read_a_kept_state_fails_the_read_by_the_name_of_its_stream(bool hangs, string why)
+    [Fact]
+    public async Task Cached_state_is_read_without_the_serializer()
     {
         await StoreAsync();
         await using var book = await OpenAsync(Blocking.ShortTimeout, _time);
-        await book.ReadAsync<Wallet>("a");
+        var first = await book.ReadAsync<Wallet>("a");
         _serializer.Throws = new KeyNotFoundException("no such state");
-        _serializer.HangsOn = hangs ? typeof(Wallet) : null;
-        var failed = await FailureOfAsync(() => book.ReadAsync<Wallet>("a").AsTask());
-        Assert.Equal(ErrorCode.HandlerFailed, failed.Code);
-        Assert.Contains("'wallet/a'", failed.Message, StringComparison.Ordinal);
-        Assert.Contains(why, failed.Message, StringComparison.Ordinal);
+
+        Assert.Equal(first.State, (await book.ReadAsync<Wallet>("a")).State);
     }
 
     [Fact]

@@ -84,6 +84,19 @@ public sealed class ProcessRequestBytesTests
     }
 
     [Fact]
+    public void Request_for_a_snapshot_keeps_its_form_and_that_of_its_response()
+    {
+        var request = new SnapshotStateRpc(new(3), new("wallet/a"), Engine.Books.Builder().BuildModel().Aggregate(typeof(Engine.Wallet)));
+        using var encoder = new RecordEncoder();
+
+        request.Write(encoder);
+
+        Assert.Equal("49 030877616C6C65742F61", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
+        var response = new RecordDecoder([5, 0]);
+        Assert.True(request.ReadResponse(ref response) is { Version: 5, State: null });
+    }
+
+    [Fact]
     public void Response_keeps_its_form()
     {
         var decoder = new RecordDecoder(Convert.FromHexString("02" + "0305020900000000000000" + "0701020800000000000000"));

@@ -9,7 +9,7 @@ public sealed class StoredStateTests
     [Theory]
     [InlineData(0)]
     [InlineData(3)]
-    public async Task State_that_loses_a_comparer_is_the_same_before_and_after_a_restart(int snapshotEvery)
+    public async Task State_keeps_its_comparer_before_and_after_a_restart(int snapshotEvery)
     {
         var (ledgers, coordinator) = (new MemoryLedgerStore(), new MemoryCoordinator());
         DaybookBuilder Builder() => new DaybookBuilder().UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(coordinator))
@@ -23,7 +23,32 @@ public sealed class StoredStateTests
         }
         await using var reopened = await Builder().OpenAsync();
         Assert.Equal(before, Text((await reopened.ReadAsync<Counts>("a")).State!));
-        Assert.Equal("X=4 x=4", before);
+        Assert.Equal("x=8", before);
+    }
+
+    /// <summary>0.5.0 dropped the comparer, and so it accepted both names.</summary>
+    [Fact]
+    public async Task Stream_still_opens_if_the_comparer_rejects_a_recorded_event()
+    {
+        var (ledgers, coordinator) = (new MemoryLedgerStore(), new MemoryCoordinator());
+        DaybookBuilder Builder() => new DaybookBuilder().UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(coordinator));
+        EventData[] stored =
+            [new("stored.counted", """{"names":["x"]}"""u8.ToArray()), new("stored.counted", """{"names":["X"]}"""u8.ToArray())];
+        await using (var old = await Builder().OpenAsync())
+            await old.Streams.AppendAsync(new StreamId("roster/a"), ExpectedVersion.Any, stored, Books.NewId());
+
+        await using var book = await Builder().AddAggregate<Roster>().OpenAsync();
+
+        Assert.Equal(["x", "X"], (await book.ReadAsync<Roster>("a")).State!.Places.Keys);
+    }
+
+    [Fact]
+    public void Fold_with_a_comparer_distrusts_earlier_snapshots_and_a_record_with_a_list_does_not()
+    {
+        var model = new DaybookBuilder().AddAggregate<Roster>().AddAggregate<Listed>().BuildModel();
+
+        Assert.True(model.Aggregate(typeof(Roster)).Fold.MayHaveLostComparer);
+        Assert.False(model.Aggregate(typeof(Listed)).Fold.MayHaveLostComparer);
     }
 
     [Fact]
@@ -80,6 +105,31 @@ public sealed class StoredStateTests
                 By[name] = By.GetValueOrDefault(name) + 1;
             return this;
         }
+    }
+
+    public sealed record Roster(Dictionary<string, int> Places)
+    {
+        public static Roster Create(Counted e) => new Roster(new Dictionary<string, int>(new IgnoringCase())).Apply(e);
+
+        public Roster Apply(Counted e)
+        {
+            Places.Add(e.Names[0], Places.Count);
+            return this;
+        }
+    }
+
+    public sealed record Listed(List<string> Names)
+    {
+        public static Listed Create(Counted e) => new(e.Names);
+
+        public Listed Apply(Counted e) => new([.. Names.Union(e.Names).Order()]);
+    }
+
+    private sealed class IgnoringCase : EqualityComparer<string>
+    {
+        public override bool Equals(string? x, string? y) => string.Equals(x, y, StringComparison.OrdinalIgnoreCase);
+
+        public override int GetHashCode(string obj) => obj.Length;
     }
 
     public sealed record Count(string Counts, List<string> Names);

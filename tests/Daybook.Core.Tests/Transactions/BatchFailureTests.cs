@@ -2,6 +2,7 @@ using Daybook.Core.Common;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Core.Serialization;
 using Daybook.Core.Tests.Transcripts;
 
 namespace Daybook.Core.Tests.Transactions;
@@ -134,6 +135,8 @@ public sealed class BatchFailureTests
     public async Task Commands_on_a_state_that_is_folded_in_place_run_alone()
     {
         var model = ModelFactory.Build([each => each.WritesSnapshots = false, each => each.AddHandlers(typeof(InPlace.Handlers))]);
+        var trimmed = new SerializedStateForm(typeof(InPlace.Ledger), new JsonEventSerializer()) { WhyUnstored = "It has a field." };
+        model.Aggregate(typeof(InPlace.Ledger)).Complete(trimmed, model.Codec);
         var book = await BatchingBook.OpenAsync(BatchingBook.Eager);
         for (var id = 1; id <= 4; id++)
             await book.PostAsync(id, new Post(["amy", "bob"], [-1, 1]), model: model);
@@ -163,7 +166,7 @@ public sealed class BatchFailureTests
 
     private static class InPlace
     {
-        /// <summary>JSON would lose its field, so it is kept as an object.</summary>
+        /// <summary>JSON would lose its field, so a trimmed program cannot copy it.</summary>
         [Aggregate("account")]
         public sealed class Ledger
         {

@@ -36,7 +36,7 @@ public sealed class OldSnapshotTests
     public void Snapshot_is_faithful_in_any_order_of_its_sets_unless_something_is_lost(
         Type state, string json, bool hasSameProperties, bool isFaithful) =>
         Assert.Equal(isFaithful,
-            new StateForm(state, new JsonEventSerializer(), false).IsFaithful(Encoding.UTF8.GetBytes(json), hasSameProperties));
+            new StateForm(state, new JsonEventSerializer()).IsFaithful(Encoding.UTF8.GetBytes(json), hasSameProperties));
 
     [Fact]
     public async Task Truncated_state_with_a_set_is_read_from_a_snapshot_of_the_preview()

@@ -108,7 +108,18 @@ public sealed class ModelRegistration
     public void AsPlainClass<TState>(bool setsId)
     {
         var aggregate = _model.AggregateOf(typeof(TState))!;
-        (aggregate.IsPlainClass, aggregate.Id) = (true, setsId ? IdProperty.Of(typeof(TState)) : null);
+        aggregate.IsPlainClass = true;
+        if (setsId && !aggregate.Edition.FollowsConventions)
+            aggregate.Conventions = new() { Id = IdProperty.Of(typeof(TState)) };
+    }
+
+    /// <summary>Declares that the folds of a registered state receive an <see cref="EventWithContext"/>.</summary>
+    public void WithContext<TState>() => _model.AggregateOf(typeof(TState))!.WrapsEvents = true;
+
+    /// <summary>Preserves the <c>ShouldDelete</c> methods of a state when the program is trimmed.</summary>
+    [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
+    public void KeepMethods<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicMethods)] TState>()
+    {
     }
 
     /// <summary>Calls the parameterless constructor of a state, which may be private.</summary>

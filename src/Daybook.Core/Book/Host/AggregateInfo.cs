@@ -42,16 +42,21 @@ internal sealed class AggregateInfo(AggregateModel model)
     public Func<string, IEnumerable<object>>? CreateKeyParser(JsonSerializerOptions json) =>
         model.KeyTypes.Exists(types => Array.Exists(types, type => type != typeof(string))) ? new KeyParser(model, json).Parse : null;
 
-    /// <summary>Serializes a state as for a snapshot or another process.</summary>
-    public void Write(object state, IBufferWriter<byte> destination) => model.Form.Write(model.Form.Keep(state)!, destination);
+    /// <summary>Serializes a state in the form of its snapshots.</summary>
+    public void Write(object state, IBufferWriter<byte> destination) => model.Form.WriteUnchecked(model.Form.Keep(state)!, destination);
+
+    /// <summary>Whether <see cref="Fold"/> can be used. Otherwise the fold needs metadata that only the stored events have.</summary>
+    public bool FoldsWithoutMetadata => !model.NeedsMetadata;
 
     /// <summary>Applies events that the partition has accepted to a state.</summary>
-    public TState? Fold<TState>(StreamId stream, TState? state, IEnumerable<EventData> events)
+    public TState? Fold<TState>(Aggregate<TState> before, IEnumerable<EventData> events)
         where TState : class
     {
-        var kept = model.Form.Keep(state);
+        var start = model.Form.Keep(before.State);
+        var kept = start;
+        var version = before.Version.Value;
         foreach (var e in events)
-            model.TryFold(ref kept, model.Codec.Take(e).Read, stream);
+            model.TryFold(ref kept, model.Codec.Take(e).Read, new(before.Stream, new(++version), null!), isPrivate: kept != start);
         return (TState?)model.Form.Open(kept);
     }
 }

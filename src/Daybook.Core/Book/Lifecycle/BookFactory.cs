@@ -18,6 +18,8 @@ internal static partial class BookFactory
             LogModelWarning(plan.Logger, warning);
         foreach (var guess in plan.Models.Now.Warnings.Guesses)
             guess.Log(plan.Logger);
+        ListenToModel(plan);
+        plan.Models.Changed += () => ListenToModel(plan);
         foreach (var category in plan.Map.Rule.Categories.Except(plan.Models.Now.Aggregates.Select(aggregate => aggregate.Category)))
             LogModelWarning(plan.Logger, $"The placement rule names the category '{category}', which no aggregate has.");
         var engine = new BookEngine(plan, token => OpenStorageAsync(plan, token));
@@ -43,6 +45,12 @@ internal static partial class BookFactory
         engine.Parts.Own(engine.Deploys).Start();
         engine.Progress.Start();
         return book;
+    }
+
+    private static void ListenToModel(BookPlan plan)
+    {
+        var logger = plan.Logger;
+        plan.Models.Now.Warnings.Later = finding => LogModelWarning(logger, finding);
     }
 
     private static async ValueTask<StoredBook> OpenStorageAsync(BookPlan plan, CancellationToken cancellationToken)

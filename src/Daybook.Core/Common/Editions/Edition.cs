@@ -27,6 +27,16 @@ internal readonly record struct Edition(int Number)
     /// <summary>For a handler: a timer whose key is ambiguous is refused.</summary>
     public bool RefusesAmbiguousTimers => Number >= 1;
 
+    /// <summary>For a state or handler: each convention of Marten and Wolverine is followed or refused, and so is an ambiguous key.
+    /// </summary>
+    public bool FollowsConventions => Number >= 1;
+
+    /// <summary>For a state: the members that its serializer ignores keep the values that its events gave them.</summary>
+    public bool KeepsIgnoredMembers => Number >= 1;
+
+    /// <summary>For a behavior: it must declare whether it authorizes.</summary>
+    public bool RequiresBehaviorRole => Number >= 1;
+
     /// <summary>For the book: an event that a sole subscriber has refused holds back the events of all partitions.</summary>
     public bool NackHoldsAllEvents => Number >= 1;
 

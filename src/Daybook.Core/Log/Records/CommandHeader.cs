@@ -45,6 +45,15 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
     /// <inheritdoc cref="CustomHeaders.WithEventCount"/>
     public CommandHeader WithEventCount(int events) => this with { Options = CustomHeaders.WithEventCount(Options, events) };
 
+    /// <summary>The metadata that readers of its events will get.</summary>
+    public EventMetadata AsRecorded()
+    {
+        using var encoder = new RecordEncoder();
+        Write(encoder);
+        var decoder = new RecordDecoder(encoder.WrittenSpan);
+        return RecordedCommand.Read(ref decoder).Metadata();
+    }
+
     public void Write(RecordEncoder encoder)
     {
         encoder.WriteGuid(CommandId.Value);

@@ -112,7 +112,7 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
                 continue;
             if (!successors.TryGetValue(before, out var successor))
                 successors.Add(before, successor = model.SuccessorOf(before));
-            if (successor is null || !before.Form.IsStorable(hot.State))
+            if (successor is null || !before.Form.IsCopiedToFold(hot.State))
                 hot.Unload();
             else
                 hot.Model = successor;

@@ -154,8 +154,9 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         {
             await foreach (var recorded in BackwardsAsync(stream, view, version, cancellationToken).ConfigureAwait(false))
             {
-                if (await FoldAsync(model, null, [recorded], watch, cancellationToken).ConfigureAwait(false) is { } state)
-                    return await FoldAsync(model, state, [.. later], watch, cancellationToken).ConfigureAwait(false);
+                var state = await FoldAsync(model, null, [recorded], watch, isPrivate: true, cancellationToken).ConfigureAwait(false);
+                if (state is not null)
+                    return await FoldAsync(model, state, [.. later], watch, isPrivate: true, cancellationToken).ConfigureAwait(false);
                 later.Push(recorded);
                 if (recorded.Version.Value == view.SnapshotVersion || later.Count == PageEvents)
                     break;
@@ -168,6 +169,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         }
     }
 
+    /// <summary>Continues a state that was just read, and so is changed in place.</summary>
     private async ValueTask<(object? State, LoadCost Cost)> FoldAsync(
         string stream, StreamView view, AggregateModel model, object? state, long folded, long version, FoldWatch? watch,
         CancellationToken cancellationToken)
@@ -178,10 +180,11 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
             page.Add(recorded);
             if ((bytes += recorded.Data.Length) - pageStart < PageBytes && page.Count < PageEvents)
                 continue;
-            state = await FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false);
+            state = await FoldAsync(model, state, page, watch, isPrivate: true, cancellationToken).ConfigureAwait(false);
             (page, pageStart) = ([], bytes);
         }
-        return (await FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false), LoadCost.Of(chain.Reads, bytes));
+        state = await FoldAsync(model, state, page, watch, isPrivate: true, cancellationToken).ConfigureAwait(false);
+        return (state, LoadCost.Of(chain.Reads, bytes));
     }
 
     private async IAsyncEnumerable<RecordedEvent> ForwardsAsync(
@@ -217,7 +220,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         watch?.Enter(stream);
         try
         {
-            return model.Form.ReadKept(snapshot.State);
+            return model.Form.ReadKept(snapshot.State, isVerified: model.Trusts(snapshot.Fingerprint));
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -255,30 +258,32 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
                 $"type, or read the book with the program that wrote it.{model.Form.Explain(fingerprint)}"),
         truncated);
 
-    /// <summary>The state after more events. What the transform needs for them is loaded together.</summary>
+    /// <summary>The state after more events. What the transform needs for them is loaded together. The given state is copied once,
+    /// unless it is private: the caller's own result, which nobody else has seen.</summary>
     /// <inheritdoc cref="Fold" path="/exception"/>
-    public static async ValueTask<object?> FoldAsync(
-        AggregateModel model, object? state, List<RecordedEvent> events, FoldWatch? watch, CancellationToken cancellationToken)
+    public static async ValueTask<object?> FoldAsync(AggregateModel model, object? state, List<RecordedEvent> events, FoldWatch? watch,
+        bool isPrivate, CancellationToken cancellationToken)
     {
+        var start = state;
         if (events.Count > 1)
             await model.Codec.Transform.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
         foreach (var recorded in events)
         {
             await model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false); // a key may have been evicted
-            state = Fold(model, state, recorded, watch);
+            state = Fold(model, state, recorded, watch, isPrivate || state != start);
         }
         return state;
     }
 
     /// <summary>The state after one more event, both in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">The event cannot be read or folded; the message names it.</exception>
-    public static object? Fold(AggregateModel model, object? state, RecordedEvent recorded, FoldWatch? watch)
+    public static object? Fold(AggregateModel model, object? state, RecordedEvent recorded, FoldWatch? watch, bool isPrivate = false)
     {
         watch?.Enter(recorded);
         try
         {
             var before = state;
-            model.TryFold(ref state, recorded);
+            model.TryFold(ref state, recorded, isPrivate);
             if (model.Dependency is not null)
                 model.Codec.Transform.Folded(model, recorded.Stream, before, state, new EventData(recorded.Type, recorded.Data));
             return state;

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text;
+using Daybook.Generated;
 
 namespace Daybook.Core.Model;
 
@@ -12,6 +13,7 @@ internal sealed class AggregateModel
     private readonly FoldMethods<Func<object, object>> _creates;
     private readonly FoldMethods<Func<object, object, object>> _applies;
     private readonly StreamNames _names;
+    private bool _hasReportedSkip;
 
     /// <param name="stateType">The state.</param>
     /// <param name="category">The category of its streams.</param>
@@ -23,6 +25,8 @@ internal sealed class AggregateModel
         (StateType, Category, _creates, _applies) = (stateType, category, creates, applies);
         (_names, Spent) = (new StreamNames(Category), new SpentStates(this));
         IsOverwritten = stateType.GetCustomAttribute<OverwrittenAttribute>() is not null;
+        Edition = Edition.Of(stateType);
+        Queues = QueuedEvents.Of(stateType);
         if (_creates.Parameters.Count == 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{stateType}' has no 'public static {stateType.Name} Create(TEvent)' and no public constructor that takes an " +
@@ -36,11 +40,28 @@ internal sealed class AggregateModel
     /// <inheritdoc cref="OverwrittenAttribute"/>
     public bool IsOverwritten { get; }
 
-    /// <summary>Whether it is stored with its private members (<see cref="PrivateMembers"/>), and every use of it gets a copy.</summary>
+    public Edition Edition { get; }
+
+    /// <summary>Whether it is stored with its private members (<see cref="PrivateMembers"/>).</summary>
     public bool IsPlainClass { get; set; }
 
-    /// <summary>Receives the key when a state is created; null if nothing does.</summary>
-    public IdProperty? Id { get; set; }
+    /// <inheritdoc cref="StateConventions"/>
+    public StateConventions Conventions { get; set; } = StateConventions.None;
+
+    /// <summary>Whether it has members that the serializer ignores, and that are not reset after each event.</summary>
+    public bool KeepsIgnoredMembers { get; set; }
+
+    /// <summary>Null if its states cannot queue events.</summary>
+    public QueuedEvents? Queues { get; }
+
+    /// <summary>Whether its <c>Create</c> and <c>Apply</c> methods are called with an <see cref="EventWithContext"/>.</summary>
+    public bool WrapsEvents { get; set; }
+
+    /// <summary>Whether a fold may read the metadata of its <see cref="EventContext"/>, which callers otherwise leave null.</summary>
+    public bool NeedsMetadata => WrapsEvents || Conventions.Deletions is not null;
+
+    /// <summary>Receives what a fold finds wrong with the model.</summary>
+    public Action<string>? Report { get; set; }
 
     /// <summary>The types of the keys by which commands and tags name it; several in one entry where they form a key together.</summary>
     public List<Type[]> KeyTypes { get; } = [];
@@ -92,13 +113,14 @@ internal sealed class AggregateModel
     public long PreviewFingerprint => field != 0 ? field : field = StateFingerprint.OfPreview(StateType);
 
     /// <summary>The types that the state's methods take: event types, and bases of event types.</summary>
-    public IEnumerable<Type> Parameters => _creates.Parameters.Concat(_applies.Parameters).Distinct();
+    public IEnumerable<Type> Parameters =>
+        _creates.Parameters.Concat(_applies.Parameters).Concat(Conventions.Deletions?.Parameters ?? []).Distinct();
 
     /// <summary>Makes it part of a model.</summary>
     public void Complete(StateForm form, EventCodec codec) => (Form, Codec, Naming) = (form, codec, KeyNaming.Exact);
 
     /// <summary>Makes it follow the rules of a book that 0.1.0-preview created.</summary>
-    public void FollowPreview() => (Naming, Form) = (KeyNaming.Preview, Form.KeepingComparers());
+    public void FollowPreview() => Naming = KeyNaming.Preview;
 
     /// <summary>Whether an aggregate of another model makes the same states of the same events.</summary>
     public bool FoldsLike(AggregateModel other) => StateType == other.StateType && other.Trusts(Fingerprint)
@@ -125,12 +147,13 @@ internal sealed class AggregateModel
     /// <summary>Whether the state has a <c>Create</c> method for an event type.</summary>
     public bool Creates(Type eventType) => _creates.ParameterFor(eventType) is not null;
 
-    /// <summary>Whether the state has an <c>Apply</c> method for an event type.</summary>
-    public bool Applies(Type eventType) => _applies.ParameterFor(eventType) is not null;
+    /// <summary>Whether the state has an <c>Apply</c> or <c>ShouldDelete</c> method for an event type.</summary>
+    public bool Applies(Type eventType) => (_applies.ParameterFor(eventType) ?? Conventions.Deletions?.ParameterFor(eventType)) is not null;
 
     /// <summary>Whether events of a type go to a method with that parameter.</summary>
     public bool Calls(Type parameter, Type eventType) =>
-        _creates.ParameterFor(eventType) == parameter || _applies.ParameterFor(eventType) == parameter;
+        _creates.ParameterFor(eventType) == parameter || _applies.ParameterFor(eventType) == parameter
+        || Conventions.Deletions?.ParameterFor(eventType) == parameter;
 
     /// <summary>The category of a state type.</summary>
     public static string CategoryOf(Type stateType) => stateType.GetCustomAttribute<AggregateAttribute>()?.Category
@@ -141,43 +164,110 @@ internal sealed class AggregateModel
     /// <summary>The state after an event, both in the form in which states are kept. Pure as far as the user's methods are.</summary>
     /// <param name="kept">The state before, then the state after; null when there is none.</param>
     /// <param name="event">The event as it is read from the journal.</param>
-    /// <param name="stream">The aggregate's stream.</param>
-    /// <returns>False when no method takes the event, which leaves the state as it is.</returns>
-    public bool TryFold(ref object? kept, object @event, StreamId stream)
+    /// <param name="context">Its stream and version, and its metadata if the model <see cref="NeedsMetadata"/>.</param>
+    /// <param name="isPrivate">Whether the state is the caller's result of an earlier call, which nobody else has seen. It is then
+    /// changed in place, and is useless after an exception.</param>
+    /// <returns>False when no method takes the event, which leaves the state as it is, apart from its version.</returns>
+    public bool TryFold(ref object? kept, object @event, in EventContext context, bool isPrivate = false)
     {
-        var state = Form.Open(kept);
-        if (!TryFoldOpen(ref state, @event))
+        var isNew = kept is null;
+        if (!Takes(@event.GetType(), isNew))
+        {
+            Skip(ref kept, context, isPrivate);
             return false;
-        if (kept is null && Id is not null && state is not null)
-            state = Id.Fill(state, Codec.Reserved.ScopeOf(stream).Local(stream).Value[(Category.Length + 1)..]);
-        kept = Form.Keep(state);
+        }
+        var before = Form.OpenToFold(kept, isPrivate);
+        var state = FoldOpen(before, @event, context);
+        if (state is not null && state != before)
+            state = Form.Detach(state, isNew);
+        kept = Form.KeepFolded(state is null ? null : Stamp(state, context, isNew));
         return true;
     }
 
-    /// <summary>The state after a stored event. One that the book ignores leaves it as it is.</summary>
+    /// <summary>The state after a stored event. One that the book ignores changes only its version.</summary>
     /// <param name="kept">The state before, then the state after; null when there is none.</param>
     /// <param name="recorded">The event.</param>
+    /// <param name="isPrivate">Whether the state is the caller's result of an earlier call, which nobody else has seen.</param>
     /// <returns>False when no method takes the event.</returns>
     /// <exception cref="DaybookException">The event cannot be read.</exception>
-    public bool TryFold(ref object? kept, RecordedEvent recorded) =>
-        Codec.IsIgnored(recorded.Type) || TryFold(ref kept, Codec.Read(recorded.Type, recorded.Data.Span), recorded.Stream);
+    public bool TryFold(ref object? kept, RecordedEvent recorded, bool isPrivate = false)
+    {
+        var context = new EventContext(recorded.Stream, recorded.Version, recorded.Metadata);
+        if (Codec.IsIgnored(recorded.Type))
+        {
+            Skip(ref kept, context, isPrivate);
+            return true;
+        }
+        var @event = Codec.Read(recorded.Type, recorded.Data.Span);
+        var isLenient = Fold.MayHaveLostComparer && !Edition.FollowsConventions;
+        if (isLenient ? TryFoldLeniently(ref kept, @event, context) : TryFold(ref kept, @event, context, isPrivate))
+            return true;
+        if (kept is null && Codec.ChangesState(recorded.Type))
+            ReportSkip(@event.GetType(), recorded.Stream);
+        return false;
+    }
+
+    /// <summary>Passes an event that no method takes.</summary>
+    public void Skip(ref object? kept, in EventContext context, bool isPrivate)
+    {
+        if (kept is not null && Conventions.Version is not null)
+            kept = Form.Keep(Stamp(Form.OpenToFold(kept, isPrivate)!, context, isNew: false));
+    }
 
     /// <summary>The state after an event, as the user's methods return it.</summary>
-    public bool TryFoldOpen(ref object? state, object @event)
+    public object? FoldOpen(object? state, object @event, in EventContext context)
     {
-        if (state is null)
+        var type = @event.GetType();
+        if (Queues is not null)
+            @event = ShallowCopy.Of(@event); // a handler may emit the same instance again, and that is not the queued one
+        var given = WrapsEvents ? new EventWithContext(@event, context) : @event;
+        if (state is null && _creates.For(type) is { } create)
+            return create(given);
+        var apply = _applies.For(type);
+        if (state is null && apply is not null)
+            state = Conventions.Fallback?.Invoke(BindingFlags.DoNotWrapExceptions, null, null, null);
+        if (state is null || Conventions.Deletions?.For(type)?.Invoke(state, @event, context) == true)
+            return null;
+        return apply is null ? state : apply(state, given);
+    }
+
+    /// <summary>0.5.0 may have recorded an event that a comparer rejects as a duplicate. The state then loses its comparers too.</summary>
+    private bool TryFoldLeniently(ref object? kept, object @event, in EventContext context)
+    {
+        try
         {
-            if (_creates.For(@event.GetType()) is not { } create)
-                return false;
-            state = create(@event);
+            return TryFold(ref kept, @event, context);
         }
-        else
+        catch (ArgumentException) when (kept is not null)
         {
-            if (_applies.For(@event.GetType()) is not { } apply)
-                return false;
-            state = apply(state, @event);
+            kept = Form.Keep(Form.Read(Form.Serialized(Form.Open(kept)!)));
+            return TryFold(ref kept, @event, context);
         }
-        return true;
+    }
+
+    private bool Takes(Type eventType, bool isNew) => isNew
+        ? _creates.For(eventType) is not null || (Conventions.Fallback is not null && _applies.For(eventType) is not null)
+        : _applies.For(eventType) is not null || Conventions.Deletions?.For(eventType) is not null;
+
+    private object Stamp(object state, in EventContext context, bool isNew)
+    {
+        var (id, version) = (Conventions.Id?.IsDue(state, isNew) == true ? Conventions.Id : null, Conventions.Version);
+        if (id is null && version is null)
+            return state;
+        state = Form.ToChange(state);
+        id?.Set(state, Codec.Reserved.ScopeOf(context.Stream).Local(context.Stream).Value[(Category.Length + 1)..]);
+        version?.Set(state, context.Version.Value);
+        return state;
+    }
+
+    /// <summary>Marten would apply such an event to the result of the parameterless constructor.</summary>
+    private void ReportSkip(Type eventType, StreamId stream)
+    {
+        if (_hasReportedSkip || Edition.FollowsConventions || !Applies(eventType) || StateConventions.ParameterlessOf(StateType) is null)
+            return;
+        _hasReportedSkip = true;
+        Report?.Invoke($"'{StateType}' skips the event '{eventType.Name}' of '{stream}', because no earlier event has created the state. " +
+            $"Add a Create method for it, or set {Edition.Setting} to start from the parameterless constructor.");
     }
 
     /// <summary>A name as categories are written.</summary>

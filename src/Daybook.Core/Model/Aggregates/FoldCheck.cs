@@ -9,15 +9,15 @@ internal static class FoldCheck
     /// <param name="model">The state.</param>
     /// <param name="before">The kept state before the event.</param>
     /// <param name="emitted">The event as the handler emitted it.</param>
+    /// <param name="context">Its stream, version and metadata.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.HandlerFailed"/>; the message names the member that differs.</exception>
-    public static void Run(AggregateModel model, object? before, object emitted)
+    public static void Run(AggregateModel model, object? before, object emitted, in EventContext context)
     {
-        if (!model.Form.IsStored || !model.Form.IsStorable(before))
+        if (!model.Form.IsStored || !model.Form.IsCopiedToFold(before))
             return; // the state is never read back, so storing it loses nothing
         var stored = model.Codec.Encode(emitted);
-        object? one = model.Form.Open(before), other = Restored(model, before);
-        model.TryFoldOpen(ref one, model.Codec.Upcast(emitted));
-        model.TryFoldOpen(ref other, model.Codec.Read(stored.Type, stored.Data.Span));
+        var one = model.FoldOpen(model.Form.Open(before), model.Codec.Upcast(emitted), context);
+        var other = model.FoldOpen(model.Form.Open(before), model.Codec.Read(stored.Type, stored.Data.Span), context);
         if (Bytes(model, one) is not { } expected || Bytes(model, other) is not { } actual || !expected.SequenceEqual(Bytes(model, one)!))
             return; // not comparable: it cannot be stored, or its serializer salts what it writes
         if (StoredForm.Difference(expected, actual) is { } member)
@@ -25,13 +25,12 @@ internal static class FoldCheck
                 $"After '{emitted.GetType()}', '{model.StateType}' differs in '{member}' when it is folded from what was stored instead " +
                 "of from the objects: JSON loses or changes a value that the " +
                 "event or the state holds there.");
-        if (one is not null && StoredForm.Difference(expected, Bytes(model, model.Form.Read(expected))) is { } changed)
+        var isUnchecked = model.Form is not CopiedStateForm; // that form compares each state that it stores
+        if (isUnchecked && one is not null
+            && StoredForm.Difference(expected, Bytes(model, model.Form.Read(expected))) is { } changed)
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"After '{emitted.GetType()}', '{model.StateType}' differs in '{changed}' once it was stored and read back.");
     }
-
-    private static object? Restored(AggregateModel model, object? kept) =>
-        model.Form.Open(kept) is { } state && Bytes(model, state) is { } bytes ? model.Form.Read(bytes) : model.Form.Open(kept);
 
     /// <summary>The stored form; null for a state that cannot be stored: there are no snapshots of it,
     /// so there is nothing to differ from.</summary>

@@ -22,7 +22,9 @@ internal static class FoldCode
                       where method.GetParameters() is [var only] && aggregate.Parameters.Contains(only.ParameterType)
                       select method;
         var forms = new FoldForms(aggregate.StateType);
-        return Of(methods.Union(forms.Creates).Union(forms.Applies), events, aggregate.StateType, forms.Empty);
+        var deletions = aggregate.Conventions.Deletions is null ? [] : DeletionRules.MethodsOf(aggregate.StateType);
+        return Of(methods.Union(forms.Creates).Union(forms.Applies).Union(deletions), events, aggregate.StateType,
+            forms.Empty ?? aggregate.Conventions.Fallback);
     }
 
     /// <summary>A text that is never the same twice if the code uses a value that cannot be compared.</summary>

@@ -14,6 +14,8 @@ namespace Daybook.Core.Model;
 /// <param name="equal">The ids of earlier folds that give the same states, the nearest first.</param>
 internal sealed class FoldIdentity(uint id, params uint[] equal)
 {
+    private static readonly string[] s_comparers = ["StringComparer", "IEqualityComparer", "IComparer"];
+
     public static FoldIdentity Unknown { get; } = new(0);
 
     /// <summary>The id in new snapshots. It is the oldest of the equal folds, so that the releases before a harmless change can use
@@ -27,7 +29,10 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
     /// Null for any other fold.</summary>
     public uint? Unverified { get; private init; }
 
-    /// <summary>The ids that 0.3.0, which compares fewer values, accepts for the same code.</summary>
+    /// <summary>Whether it uses a comparer, which 0.5.0 dropped from a state after each event. A plain class failed instead.</summary>
+    public bool MayHaveLostComparer { get; private init; }
+
+    /// <summary>The ids that earlier releases, which compare less, accept for the same code.</summary>
     private uint[] Former { get; init; } = [];
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an attribute of the state is not valid.</exception>
@@ -38,14 +43,30 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
         if (version < 1)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The Version of the state '{state}' is {version}; it starts at 1.");
         var code = TypeReflection.IsSupported ? FoldCode.Of(aggregate, events) : FoldText.None;
-        var (id, former) = (IdOf(code.Text, version), IdOf(code.Former, version));
+        var mayHaveLostComparer = aggregate is { Form: CopiedStateForm { IsStored: true }, IsPlainClass: false }
+            && Array.Exists(s_comparers, name => code.Text.Contains(name, StringComparison.Ordinal));
+        var rules = code.Text.Length == 0 ? "" : RulesOf(aggregate, mayHaveLostComparer);
+        var (id, former) = (IdOf(code.Text + rules, version), IdOf(code.Former, version));
         if (code.Uncomparable.Length == 0 || aggregate.Dependency is not null || !aggregate.Form.IsStored
             || ChangesOf(state).Contains((id, id)))
-            return new(id, EqualTo(id, state)) { IsVersioned = version > 1, Former = [former, .. EqualTo(former, state)] };
+        {
+            var withoutRules = IdOf(code.Text, version);
+            return new(id, EqualTo(id, state))
+            {
+                IsVersioned = version > 1,
+                MayHaveLostComparer = mayHaveLostComparer,
+                Former = [former, .. EqualTo(former, state), withoutRules, .. EqualTo(withoutRules, state)],
+            };
+        }
         warn($"The fold of '{state}' uses {string.Join(" and ", code.Uncomparable)}, which cannot be compared between starts. So each " +
             "aggregate is rebuilt from its events after every start. Use plain values instead, such as numbers, strings, records and " +
             $"collections. If the value never changes a state, mark the type with {new FoldIdentity(id).DeclarationFor(id)}.");
-        return new(IdOf(code.ForThisRun(), version)) { IsVersioned = version > 1, Unverified = id };
+        return new(IdOf(code.ForThisRun(), version))
+        {
+            IsVersioned = version > 1,
+            MayHaveLostComparer = mayHaveLostComparer,
+            Unverified = id,
+        };
     }
 
     /// <param name="code">A description of the code; empty if there is none.</param>
@@ -61,7 +82,7 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
     /// <summary>The same fold, taken to be the one that wrote the snapshots without a fold.</summary>
     /// <param name="isShared">Whether 0.2.0 may still open the book, and should be able to use new snapshots.</param>
     public FoldIdentity ContinuingUnrecorded(bool isShared) =>
-        new(id, [.. equal, 0]) { Written = isShared ? 0 : Written, Former = Former };
+        new(id, [.. equal, 0]) { Written = isShared ? 0 : Written, Former = Former, MayHaveLostComparer = MayHaveLostComparer };
 
     public bool Matches(uint fold) => fold == id || equal.AsSpan().Contains(fold);
 
@@ -71,6 +92,11 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
 
     /// <summary>The attribute that declares the change from another fold harmless.</summary>
     public string DeclarationFor(uint fold) => $"[HarmlessChange(\"{fold:x8}\", \"{id:x8}\")]";
+
+    /// <summary>What makes the same code give other states than it gave in 0.5.0; empty if nothing does.</summary>
+    private static string RulesOf(AggregateModel aggregate, bool mayHaveLostComparer) =>
+        aggregate.Conventions.Rules + (aggregate.KeepsIgnoredMembers ? "ignored " : "")
+        + (aggregate.Form.HasSuspectSnapshots || mayHaveLostComparer ? "copy" : "");
 
     private static uint[] EqualTo(uint id, Type state)
     {

@@ -13,10 +13,10 @@ internal sealed class SpentStates(AggregateModel model)
 
     public void Add(object? kept)
     {
-        if (!model.Form.IsStorable(kept))
+        if (!model.Form.IsCopiedToFold(kept))
             _all.AddOrUpdate(kept!, null);
     }
 
     /// <returns>Whether it was spent.</returns>
-    public bool Remove(object? kept) => !model.Form.IsStorable(kept) && _all.Remove(kept!);
+    public bool Remove(object? kept) => !model.Form.IsCopiedToFold(kept) && _all.Remove(kept!);
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace Daybook.Core.Model;
@@ -64,6 +65,12 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>The edition of the handler's class. Set when the handler is added to a model.</summary>
     public Edition Edition { get; set; }
 
+    /// <summary>The handler; null if it was not written as a method, or an earlier release generated its model.</summary>
+    public MethodInfo? Method { get; set; }
+
+    /// <summary>Run before the handler, in this order; set when the model is built.</summary>
+    public Validation[] Validations { get; set; } = [];
+
     /// <summary>How its commands are stored and sent; set when the model is built.</summary>
     public CommandForm Form { get; set; } = null!;
 
@@ -109,6 +116,7 @@ internal sealed class CommandBinding<TCommand>(
     where TCommand : notnull
 {
     private readonly bool _isOfCommand = slots.Any(slot => slot is { IsOfCommand: true });
+    private readonly bool _hasQueues = aggregates.Any(aggregate => aggregate.Queues is not null);
     private readonly PreparedSlot<TCommand>? _prepared = slots.OfType<PreparedSlot<TCommand>>().FirstOrDefault();
     private ParameterSlot<TCommand>?[] _slots = [.. slots];
     private IHandlerGuard? _guard;
@@ -219,9 +227,12 @@ internal sealed class CommandBinding<TCommand>(
             var next = 0;
             for (var i = 0; i < arguments.Length; i++)
                 arguments[i] = _slots[i]?.Bind(command, states, ref next) ?? (lookup is null ? null : _slots[i]?.Bind(lookup));
-            var decision = handler(command, arguments, context) ?? throw new InvalidOperationException("it returned no decision");
+            var queued = _hasQueues ? QueuedIn(arguments) : null;
+            lookup?.Queued = queued;
+            var decision = Validate(command, arguments, context) ?? handler(command, arguments, context)
+                ?? throw new InvalidOperationException("it returned no decision");
             _guard?.Succeeded();
-            return decision;
+            return queued is null ? decision : QueuedEvents.Without(decision, queued);
         }
         catch (Exception) when (lookup is { IsVoid: true })
         {
@@ -236,6 +247,25 @@ internal sealed class CommandBinding<TCommand>(
         {
             Array.Clear(arguments);
         }
+    }
+
+    private Rejection? Validate(TCommand command, object?[] arguments, CommandContext context)
+    {
+        foreach (var validation in Validations)
+        {
+            if (validation(command, arguments, context) is { } rejection)
+                return rejection;
+        }
+        return null;
+    }
+
+    /// <summary>The events that the fold has left in the queues of the handler's states.</summary>
+    private List<object> QueuedIn(object?[] arguments)
+    {
+        List<object> queued = [];
+        foreach (var argument in arguments.Concat(arguments.OfType<IDictionary>().SelectMany(many => many.Values.Cast<object?>())))
+            Aggregates.FirstOrDefault(aggregate => aggregate.StateType.IsInstanceOfType(argument))?.Queues?.Collect(argument!, queued);
+        return queued;
     }
 
     /// <summary>The handler was left behind, since it did not return in time.</summary>

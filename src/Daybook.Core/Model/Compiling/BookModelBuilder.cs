@@ -107,6 +107,9 @@ internal sealed class BookModelBuilder
     {
         if (_behaviors.Exists(other => other.Type == behavior))
             throw new DaybookException(ErrorCode.InvalidArgument, $"The behaviour '{behavior}' was added twice.");
+        if (Edition.Of(behavior).RequiresBehaviorRole && new BehaviorRole(behavior).Declared is null)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The behavior '{behavior}' does not say whether it checks access. " +
+                "Mark it with [Authorizes] if a retry must not get past its failures, and otherwise with [Authorizes(false)].");
         _behaviors.Add(new InjectedClass(behavior, Services, isScoped));
         if (new BehaviorRole(behavior).AuthorizedFormerly)
             Warnings.Add($"Version 0.2.0 takes the behavior '{behavior}' for authorization because of its name, but this version does " +
@@ -150,6 +153,8 @@ internal sealed class BookModelBuilder
         _handlers.Add(binding.CommandType, handler);
         var added = Guard is null ? binding : binding.GuardedBy(Guard(binding.CommandType));
         added.Edition = Edition.Of(declarer);
+        added.Method = TypeReflection.IsSupported && handler is HandlerCode code ? code.Source as MethodInfo
+            : declarer is null ? null : HandlerConventions.Find(binding, declarer);
         (binding.IsQuery ? _queries : _commands).Add(binding.CommandType, added);
     }
 
@@ -168,6 +173,9 @@ internal sealed class BookModelBuilder
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The aggregates '{twin.StateType}' and '{model.StateType}' have the same category '{model.Category}'; name one with " +
                 "[Aggregate].");
+        if (model.Edition.FollowsConventions)
+            model.Conventions = StateConventions.Of(model);
+        model.Report = Warnings.ReportLater;
         _aggregates.Add(model.StateType, model);
     }
 
@@ -240,8 +248,9 @@ internal sealed class BookModelBuilder
         Serializer ??= new JsonEventSerializer([.. _json, .. _features.Select(feature => feature.Json)]);
         foreach (var feature in _features)
             feature.AddTypes(this);
+        ApplyConventions();
         new ModelCheck(_aggregates.Values, _upcastTypes, _events.Values, Warnings).Run(_unchanging);
-        var forms = new StoredForms(Serializer, Types.IsIdentity, WritesSnapshots, Warnings.Add);
+        var forms = new StoredForms(Serializer, Types.IsIdentity, WritesSnapshots, Warnings);
         var results = _commands.Values.Concat(_queries.Values).Select(command => command.Result).OfType<ResultForm>().ToArray();
         if (TypeReflection.IsSupported)
             forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys).Select(type => _aggregates[type]),
@@ -255,7 +264,7 @@ internal sealed class BookModelBuilder
         foreach (var aggregate in _aggregates.Values)
             aggregate.Fold = FoldIdentity.Of(aggregate, codec.Registered, Warnings.Add);
         foreach (var result in results)
-            result.Complete(forms.OfState(result.Type));
+            result.Complete(forms.OfResult(result.Type));
         foreach (var command in _commands.Values)
             command.ChecksPurity = ChecksPurity;
         Warnings.AddLeftOut(_commands.ContainsKey);
@@ -270,6 +279,20 @@ internal sealed class BookModelBuilder
             Queries = _queries, Warnings = Warnings,
             Edition = Edition.OfBook([.. _commands.Select(each => ($"{_handlers[each.Key]}", each.Value.Edition))], Warnings.Add),
         };
+    }
+
+    private void ApplyConventions()
+    {
+        foreach (var aggregate in _aggregates.Values)
+        {
+            foreach (var finding in TypeReflection.IsSupported ? StateConventionCheck.Findings(aggregate) : [])
+                Warnings.AddIgnoredConvention(aggregate.Edition, finding);
+        }
+        foreach (var command in _commands.Values.Where(command => command.Method is not null))
+        {
+            command.Validations = [];
+            new HandlerConventions(command, command.Method!, finding => Warnings.AddIgnoredConvention(command.Edition, finding)).Apply();
+        }
     }
 
     private IEnumerable<KeyShape> KeysOf(EventCodec codec) => _aggregates.Values.Where(aggregate => aggregate.KeyUses.Count > 0)

@@ -71,6 +71,9 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
             var slot = typeof(LookupSlot<,>).MakeGenericType(typeof(TCommand), looked);
             return (ParameterSlot<TCommand>)Activator.CreateInstance(slot, models[^1])!;
         }
+        if (MayBeService(parameter))
+            throw HandlerCode.Wrong(method, $"parameter '{parameter.Name}' is not a state. If it is a service, a handler cannot take " +
+                $"it. {HandlerFinder.Preparing}. The time is in the CommandContext. If it is a state, give it a Create or Apply method");
         var properties = (parameter.GetCustomAttribute<KeyedByAttribute>()?.Properties ?? [parameter.Name!])
             .Select(name => KeyProperty<TCommand>(method, parameter, name)).ToArray();
         var nullability = new NullabilityInfoContext().Create(parameter);
@@ -90,6 +93,11 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
         models.Add(aggregates(parameter.ParameterType));
         return SlotCompiler<TCommand>.Joined(properties, models[^1], nullability.ReadState != NullabilityState.Nullable, warn);
     }
+
+    private static bool MayBeService(ParameterInfo parameter) =>
+        parameter.ParameterType is { IsValueType: false, IsArray: false, Name: not "IReadOnlyDictionary`2" } type && type != typeof(string)
+        && new FoldForms(type) is { Creates: [], Applies: [], WithEnvelope: null } && !type.IsDefined(typeof(AggregateAttribute))
+        && (type.IsInterface || (type.GetMember("Create") is [] && type.GetMember("Apply") is []));
 
     private static PropertyInfo KeyProperty<TCommand>(MethodBase method, ParameterInfo parameter, string name)
     {

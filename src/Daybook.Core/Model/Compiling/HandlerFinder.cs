@@ -11,7 +11,7 @@ namespace Daybook.Core.Model;
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class HandlerFinder
 {
-    private const string Preparing =
+    public const string Preparing =
         "Fetch the data it needs in a class that implements IPrepare<TCommand, TResult>, and take the result as a [Prepared] parameter";
 
     private const BindingFlags All =
@@ -54,7 +54,7 @@ internal static class HandlerFinder
         method is { Name: "Handle", IsPublic: true, IsStatic: true, ContainsGenericParameters: false }
         && !Decides(method) && HandlerReturn.AreEvents(method.ReturnType)
         && method.GetParameters() is [var command, .. var others] && !EventTypes.IsNamed(command.ParameterType)
-        && others.Any(each => FormsOf(each).IsState);
+        && others.Any(each => FormsOf(each) is { IsState: true } or { WithEnvelope: not null });
 
     /// <summary>The folds of the type that a parameter takes one or several of.</summary>
     public static FoldForms FormsOf(ParameterInfo parameter) =>

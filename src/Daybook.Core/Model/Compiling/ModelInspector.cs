@@ -49,11 +49,6 @@ internal static class ModelInspector
             return known;
         var aggregate = FoldCompiler.Compile(state);
         model.AddAggregate(aggregate);
-        foreach (var method in new FoldForms(state).Reversed)
-            model.Warnings.Add($"The static method {state.Name}.Apply does not fold '{FoldForms.EventOf(method, state).Name}'. " +
-                "If it should, make the event its first parameter. Otherwise rename it.");
-        if (aggregate.IsPlainClass && state.GetMember("ShouldDelete") is not [])
-            model.Warnings.Add($"{state.Name}.ShouldDelete is never called. Set a property in Apply, and check it in the handlers.");
         foreach (var type in aggregate.Parameters)
             AddEventsOf(model, type);
         return aggregate;

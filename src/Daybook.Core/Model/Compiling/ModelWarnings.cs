@@ -12,6 +12,20 @@ internal sealed class ModelWarnings
 
     public IReadOnlyList<Guess> Guesses => _guesses;
 
+    /// <summary>Receives what is found only while the book runs; null until it does.</summary>
+    public Action<string>? Later { get; set; }
+
+    public void ReportLater(string text) => Later?.Invoke(text);
+
+    /// <summary>Reports a convention of Marten or Wolverine that would have no effect.</summary>
+    /// <exception cref="DaybookException">The edition refuses it.</exception>
+    public void AddIgnoredConvention(Edition edition, string text)
+    {
+        if (edition.FollowsConventions)
+            throw new DaybookException(ErrorCode.InvalidArgument, text);
+        Add(text);
+    }
+
     public void AddGuess(Guess guess)
     {
         if (!_guesses.Contains(guess))

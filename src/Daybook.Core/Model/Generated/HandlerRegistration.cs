@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 
@@ -23,7 +24,7 @@ public sealed class HandlerRegistration<TCommand>
     internal Type? Declarer { get; private set; }
 
     /// <summary>Names the handler's class, whose <see cref="DaybookEditionAttribute">edition</see> the handler follows.</summary>
-    public HandlerRegistration<TCommand> DeclaredIn(Type type)
+    public HandlerRegistration<TCommand> DeclaredIn([DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicMethods)] Type type)
     {
         ArgumentNullException.ThrowIfNull(type);
         Declarer = type;

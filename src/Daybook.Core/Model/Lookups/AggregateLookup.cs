@@ -35,6 +35,9 @@ internal sealed class AggregateLookup(BookNaming naming)
     /// <summary>The limit that the call has exceeded, with the remedy.</summary>
     public string? Excess { get; private set; }
 
+    /// <summary>Receives the <see cref="QueuedEvents"/> of the states that are looked up; null if they have none.</summary>
+    public List<object>? Queued { get; set; }
+
     /// <summary>Whether the handler's result or exception does not count.</summary>
     public bool IsVoid => Missing.Count > 0 || Absent is not null || Excess is not null;
 
@@ -55,6 +58,7 @@ internal sealed class AggregateLookup(BookNaming naming)
         _locked.Clear();
         Used.Clear();
         Missing.Clear();
+        Queued = null;
         (Call, _steps, Absent, Excess) = (Call + 1, 0, null, null);
     }
 
@@ -86,6 +90,8 @@ internal sealed class AggregateLookup(BookNaming naming)
                 Use(target, isFirstOfStep: Used.Count == used, isGuess);
             if ((states[i] = (TState?)model.Form.Open(_locked.GetValueOrDefault(target.Stream))) is null)
                 lacking ??= target.Stream;
+            else if (Queued is not null)
+                model.Queues?.Collect(states[i]!, Queued);
         }
         if (!isRequired || lacking is null)
             return states;

@@ -8,7 +8,7 @@ using System.Text.Json.Serialization;
 namespace Daybook.Core.Model;
 
 /// <summary>
-/// Finds what neither a copy nor a snapshot of a mutable state keeps, although all its values are written: two references to one mutable
+/// Finds what a <see cref="SerializedStateForm"/> loses of a state, although all its values are written: two references to one mutable
 /// object, and the type of a value that is declared as <see cref="object"/>. Safe for many threads.
 /// </summary>
 /// <param name="losesTypes">Whether the serializer loses such a type.</param>
@@ -37,7 +37,8 @@ internal sealed class CopyCheck(bool losesTypes)
         if (value is null or Array { Length: 0 } || depth > MostDepth)
             return null;
         if (losesTypes && declared == typeof(object) && value is not JsonElement)
-            return $"'{name}' holds a {value.GetType().Name} as an object. Declare its type, or mark the member with [JsonIgnore].";
+            return $"'{name}' holds a {value.GetType().Name} as an object. If it is a queue of pending events, mark it with " +
+                "[JsonIgnore]. Otherwise declare its type.";
         var layout = LayoutOf(value.GetType());
         if (layout.IsMutable && !seen.TryAdd(value, name))
             return $"'{seen[value]}' and '{name}' refer to the same mutable object, which would become two. Keep it in one place, and " +

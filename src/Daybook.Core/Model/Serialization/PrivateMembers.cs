@@ -25,8 +25,8 @@ internal static class PrivateMembers
         if (contract.Kind != JsonTypeInfoKind.Object || KnownTypes.IsOfFramework(contract.Type))
             return;
         var passed = (contract.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters();
-        var isReplaced = contract is { CreateObject: null, Type.IsAbstract: false }
-            && passed?.All(parameter => contract.Properties.Any(member => Passes(parameter, member))) != true
+        var isUsable = passed?.All(parameter => contract.Properties.Any(member => Passes(parameter, member))) == true;
+        var isReplaced = contract is { CreateObject: null, Type.IsAbstract: false } && (!isUsable || MayQueueEvents(contract))
             && TryReplaceConstructor(contract);
         var restored = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var member in contract.Properties.Where(member => member.Get is not null))
@@ -42,6 +42,17 @@ internal static class PrivateMembers
         if (TypeReflection.IsSupported)
             AddFields(contract, restored);
     }
+
+    /// <summary>The property that the compiler has made a field for; null for other fields.</summary>
+    public static PropertyInfo? PropertyOf(FieldInfo field) =>
+        field.Name.StartsWith('<') ? field.DeclaringType!.GetProperty(field.Name[1..].Split('>')[0], Declared) : null;
+
+    public static FieldInfo? BackingOf(PropertyInfo property) =>
+        property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Declared);
+
+    /// <summary>The public constructor of a class with a queue of pending events usually adds the opening event to it.</summary>
+    private static bool MayQueueEvents(JsonTypeInfo contract) => TypeReflection.IsSupported && QueuedEvents.HasIgnoredQueue(contract.Type)
+        && contract.ConstructorAttributeProvider?.IsDefined(typeof(JsonConstructorAttribute), inherit: false) != true;
 
     /// <summary>Such a property may not give back what it was given, so its field is stored too.</summary>
     private static bool HasCode(JsonPropertyInfo member) => member.AttributeProvider is PropertyInfo property
@@ -64,13 +75,11 @@ internal static class PrivateMembers
     private static Action<object, object?>? SetterOf(PropertyInfo property) =>
         BackingOf(property) is { } field ? field.SetValue : property.SetMethod is null ? null : property.SetValue;
 
-    private static FieldInfo? BackingOf(PropertyInfo property) =>
-        property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Declared);
-
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
     private static void AddFields(JsonTypeInfo contract, HashSet<string> restored)
     {
+        var hasFields = false;
         foreach (var field in FieldsOf(contract.Type))
         {
             if (StoredMembers.IsLeftOutOnPurpose(field) || !restored.Add(StoredMembers.NameOf(field)))
@@ -78,6 +87,10 @@ internal static class PrivateMembers
             var member = contract.CreateJsonPropertyInfo(field.FieldType, $"_{StoredMembers.NameOf(field)}");
             (member.Get, member.Set) = (field.GetValue, field.SetValue);
             contract.Properties.Add(member);
+            hasFields = true;
         }
+        // A computed property may fill a cache in such a field, so it is written after them.
+        foreach (var computed in contract.Properties.Where(member => hasFields && !contract.Reads(member)))
+            computed.Order = int.MaxValue;
     }
 }

@@ -5,18 +5,18 @@ using Daybook.Core.Serialization;
 namespace Daybook.Core.Model;
 
 /// <summary>
-/// How states of one type are kept between events. Those whose stored form is proved to equal them are kept as they are. All others are
-/// kept in their stored form: each use gets a value of its own, and a state is the same whether a snapshot lies between its events or not.
+/// How the values of one type are kept between their uses, and how they are stored. This class keeps them as they are, which suits a type
+/// that is proved to be immutable and to survive being stored. <see cref="CopiedStateForm"/> and <see cref="SerializedStateForm"/> give
+/// each user a value of its own.
 /// </summary>
 /// <param name="type">The state type.</param>
-/// <param name="serializer">Writes and reads stored forms; null when states are kept as objects.</param>
-/// <param name="isIdentity">True when states are kept as objects because their stored form is proved to equal them.</param>
-internal sealed class StateForm(Type type, IEventSerializer? serializer, bool isIdentity)
+/// <param name="serializer">Writes and reads stored forms; null for states that nobody stores.</param>
+internal class StateForm(Type type, IEventSerializer? serializer)
 {
     private Func<object, int, long>? _extent;
 
     /// <summary>States that nobody stores.</summary>
-    public static StateForm AsObjects { get; } = new(typeof(object), null, true);
+    public static StateForm AsObjects { get; } = new(typeof(object), null);
 
     /// <summary>What JSON would lose of these states, which are therefore never stored; null when they can be stored.</summary>
     public string? WhyUnstored { get; init; }
@@ -30,99 +30,65 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     /// <summary>Writes and reads its states.</summary>
     public IEventSerializer? Serializer => serializer;
 
-    private ComparerSearch? Comparers { get; init; }
+    /// <summary>Whether 0.5.0 may have stored other states than their events make, because its copies changed them.</summary>
+    public virtual bool HasSuspectSnapshots => false;
 
-    /// <summary>Set if a state that cannot be copied is an error, because its fold would change the cached one.</summary>
-    private CopyCheck? Copies { get; init; }
+    protected Type Type => type;
 
-    /// <summary>Finds the private members that a custom serializer loses.</summary>
-    private ValueCheck? Check { get; init; }
-
-    /// <summary>Replaces the round trip between events; null if nothing can.</summary>
-    private Func<object, object>? Copy { get; init; }
-
-    /// <summary>The form of a state that <see cref="AggregateModel.IsPlainClass"/>.</summary>
-    public static StateForm OfPlainClass(Type type, IEventSerializer serializer, Func<object, object>? copy, bool verifies = false) =>
-        new(type, serializer, isIdentity: false)
-        {
-            Copies = new(losesTypes: serializer is JsonEventSerializer),
-            Copy = copy,
-            Comparers = new(),
-            Check = verifies ? new ValueCheck(type, serializer) : null,
-        };
-
-    /// <summary>
-    /// This form for a book that 0.1.0-preview created. That release folded objects, so a state whose collections have comparers that its
-    /// stored form lacks stays an object and is not stored.
-    /// </summary>
-    public StateForm KeepingComparers() => isIdentity || Comparers is not null || !TypeReflection.IsSupported
-        ? this
-        : new(type, serializer, isIdentity) { WhyUnstored = WhyUnstored, Shapes = Shapes, Comparers = new() };
-
-    /// <summary>Puts a state into the form in which it is kept.</summary>
-    /// <exception cref="DaybookException">It is of a derived type that its stored form loses.</exception>
-    public object? Keep(object? state)
-    {
-        if (state is null || serializer is null || !IsStored)
-            return state;
-        if (isIdentity && state.GetType() == type)
-            return state;
-        try
-        {
-            Copies?.Run(state);
-            return TryCopy(state) ?? (object)Store(state);
-        }
-        catch (Exception e) when (Copies is null && e is not DaybookException { Code: ErrorCode.InvalidArgument })
-        {
-            return state; // it comes of its events alone: no snapshot of it is written either
-        }
-    }
-
-    /// <summary>Whether a kept state holds nothing but what its stored form has.</summary>
-    public bool IsStorable(object? kept) => isIdentity || kept is null or StoredState or CopiedState;
+    /// <summary>Puts a state into the form in which it is kept. The caller must not change it afterwards.</summary>
+    public virtual object? Keep(object? state) => state;
 
     /// <summary>A state to be used: one that nothing else refers to, unless it cannot be changed.</summary>
-    public object? Open(object? kept) =>
-        kept is StoredState stored ? stored.Take(this) : kept is CopiedState copied ? Copy!(copied.Value) : kept;
+    public virtual object? Open(object? kept) => kept;
 
-    /// <summary>Writes a kept state in its stored form.</summary>
-    /// <exception cref="DaybookException">It cannot be written and read back.</exception>
-    public void Write(object kept, IBufferWriter<byte> destination)
-    {
-        if (kept is StoredState stored)
-            destination.Write(stored.Bytes.Span);
-        else if (kept is CopiedState copied)
-            serializer!.SerializeAs(copied.Value, type, destination);
-        else if (isIdentity)
-            serializer!.SerializeAs(kept, type, destination);
-        else
-            destination.Write(Store(kept).Bytes.Span);
-    }
+    /// <summary>Whether a fold leaves a kept state unchanged. See <see cref="SpentStates"/> for the others.</summary>
+    public virtual bool IsCopiedToFold(object? kept) => true;
+
+    /// <summary>The state to apply an event to.</summary>
+    /// <param name="kept">The state before the event.</param>
+    /// <param name="isPrivate">Whether the caller has folded it, and nobody else has seen it.</param>
+    public virtual object? OpenToFold(object? kept, bool isPrivate) => Open(kept);
+
+    /// <summary>Makes the next event safe for an object that <c>Create</c> or <c>Apply</c> has returned, which may be static.</summary>
+    public virtual object Detach(object state, bool isNew) => state;
+
+    /// <summary>A state in a fold whose own members may be set.</summary>
+    public virtual object ToChange(object state) => ShallowCopy.Of(state);
+
+    /// <summary>Keeps the state after an event.</summary>
+    public virtual object? KeepFolded(object? state) => Keep(state);
+
+    /// <summary>Writes a kept state so that it can be read in place of its events.</summary>
+    /// <exception cref="DaybookException">It cannot be written, or does not read back as an equal state.</exception>
+    public virtual void Write(object kept, IBufferWriter<byte> destination) => WriteUnchecked(kept, destination);
+
+    /// <summary>Writes a kept state, although that may lose something of it.</summary>
+    public virtual void WriteUnchecked(object kept, IBufferWriter<byte> destination) => serializer!.SerializeAs(kept, type, destination);
+
+    /// <summary>Whether <see cref="WhyNotEqual"/> need not be asked.</summary>
+    public virtual bool IsKnownToReadBack(object kept) => true;
+
+    /// <summary>Why the stored form of a kept state cannot replace it; null if it can.</summary>
+    public virtual string? WhyNotEqual(object kept, ReadOnlySpan<byte> bytes) => null;
 
     /// <summary>The <see cref="ObjectExtent"/> of a state that is kept as an object; 0 if it is not known.</summary>
     public int ExtentOf(object? kept)
     {
         if (!TypeReflection.IsSupported)
             return 0;
-        if (kept is null or StoredState)
+        if (ObjectOf(kept) is not { } state)
             return 0;
-        kept = (kept as CopiedState)?.Value ?? kept;
-        var extent = kept.GetType() == type ? _extent ??= ObjectLayout.Of(type).Extent : ObjectLayout.Of(kept.GetType()).Extent;
-        return int.CreateSaturating(extent(kept, ObjectExtent.Depth));
+        var extent = state.GetType() == type ? _extent ??= ObjectLayout.Of(type).Extent : ObjectLayout.Of(state.GetType()).Extent;
+        return int.CreateSaturating(extent(state, ObjectExtent.Depth));
     }
 
-    /// <summary>The size of a state that is kept in its stored form; null for any other.</summary>
-    public static int? KnownSizeOf(object? kept) => (kept as StoredState)?.Bytes.Length;
-
     /// <summary>The size of a kept state's stored form; 0 if it has none. It throws what the serializer throws.</summary>
-    public int SizeOf(object? kept)
+    public virtual int SizeOf(object? kept)
     {
-        if (KnownSizeOf(kept) is { } known)
-            return known;
-        if (kept is null || serializer is null || !isIdentity || !IsStored)
+        if (kept is null || serializer is null || !IsStored)
             return 0;
         using var written = new RecordEncoder();
-        Write(kept, written);
+        WriteUnchecked(kept, written);
         return written.Length;
     }
 
@@ -136,11 +102,9 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     }
 
     /// <summary>Reads a snapshot into the form in which states are kept.</summary>
-    public object ReadKept(ReadOnlyMemory<byte> bytes)
-    {
-        var state = Read(bytes.Span);
-        return isIdentity && state.GetType() == type ? state : TryCopy(state) ?? (object)new StoredState(bytes, state);
-    }
+    /// <param name="bytes">The stored form.</param>
+    /// <param name="isVerified">Whether this fold has written it, and so has found it equal to its state.</param>
+    public virtual object ReadKept(ReadOnlyMemory<byte> bytes, bool isVerified = true) => Read(bytes.Span);
 
     /// <summary>Whether a snapshot that another release wrote can replace events that were deleted.</summary>
     /// <param name="bytes">The stored form.</param>
@@ -186,53 +150,11 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
         return bytes.WrittenSpan;
     }
 
+    /// <summary>The object of a kept state, which must not be changed.</summary>
+    protected virtual object? ObjectOf(object? kept) => kept;
+
+    protected DaybookException CannotStore(string? why) =>
+        new(ErrorCode.HandlerFailed, $"A state of type '{type}' cannot be stored. {why}");
+
     private ValueChanges? ChangesSince(long fingerprint) => Shapes is var (own, known) ? known.ChangesSince(fingerprint, own) : null;
-
-    private CopiedState? TryCopy(object state)
-    {
-        try
-        {
-            return Copy is null ? null : new CopiedState(Copy(state));
-        }
-        catch (NotSupportedException)
-        {
-            return null;
-        }
-    }
-
-    private StoredState Store(object state)
-    {
-        if (!IsStored)
-            throw new DaybookException(ErrorCode.HandlerFailed, $"A state of type '{type}' cannot be stored. {WhyUnstored}");
-        var bytes = Check is null ? Serialized(state) : Check.Write(state);
-        var read = Read(bytes);
-        if (read.GetType() != state.GetType())
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"A state of type '{state.GetType()}' is read back as '{read.GetType()}'; mark '{type}' with [JsonDerivedType] for each " +
-                "type derived from it.");
-        if ((serializer as JsonEventSerializer)?.RuntimeTypes.Loss(state, type) is { } loss)
-            throw new DaybookException(ErrorCode.HandlerFailed, $"A '{type}' would lose data if it were stored. {loss}");
-        if (TypeReflection.IsSupported && Comparers?.Lost(state, read) is { } comparer)
-            throw new DaybookException(ErrorCode.HandlerFailed,
-                $"A state of type '{type}' cannot be stored: a collection in it would lose its comparer '{comparer}'. " + (Copies is null
-                    ? "Set the comparer in the constructor of the state, or normalize the values before adding them."
-                    : "Use the default comparer, and normalize the keys, for example with ToUpperInvariant."));
-        return new StoredState(bytes.ToArray(), read);
-    }
-
-    /// <summary>A mutable state that no code of the application ever gets.</summary>
-    private sealed class CopiedState(object value)
-    {
-        public object Value => value;
-    }
-
-    /// <summary>A state in its stored form, with one value of it for the first use.</summary>
-    private sealed class StoredState(ReadOnlyMemory<byte> bytes, object? unused)
-    {
-        private object? _unused = unused;
-
-        public ReadOnlyMemory<byte> Bytes => bytes;
-
-        public object Take(StateForm form) => Interlocked.Exchange(ref _unused, null) ?? form.Read(bytes.Span);
-    }
 }

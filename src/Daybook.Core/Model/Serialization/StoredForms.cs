@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using System.Text.Json;
 using Daybook.Core.Serialization;
 
@@ -8,8 +9,8 @@ namespace Daybook.Core.Model;
 /// <param name="serializer">The serializer of the book.</param>
 /// <param name="known">What is known of a type already: whether JSON gives back equal values, for ever; null for nothing.</param>
 /// <param name="writesSnapshots">Whether the book writes snapshots as streams grow.</param>
-/// <param name="warn">Is told of states that are never stored.</param>
-internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?> known, bool writesSnapshots, Action<string> warn)
+/// <param name="warnings">Is told of states that are not stored.</param>
+internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?> known, bool writesSnapshots, ModelWarnings warnings)
 {
     private readonly Dictionary<Type, string> _unstored = [];
     private readonly JsonSerializerOptions? _json = (serializer as JsonEventSerializer)?.Options;
@@ -30,7 +31,8 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
             state.IsPlainClass |= writesSnapshots && roundTrip.LosesOnReading
                 && StoredMembers.Fields(type).Any(field => StoredMembers.PropertyOf(field) is { SetMethod.IsPublic: false });
             if (state.IsPlainClass)
-                Check("state", type, RoundTrip.Of(type, ((JsonEventSerializer)serializer).WithPrivateMembers.Options, isExact: false));
+                Check("state", type, RoundTrip.Of(type, ((JsonEventSerializer)serializer).WithPrivateMembers.Options, isExact: false),
+                    QueueRemedy(type));
             else
                 CheckState(type, roundTrip);
         }
@@ -50,17 +52,24 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
             : TypeReflection.IsSupported && RoundTrip.Of(type, _json, isExact: true).IsIdentity;
     }
 
-    public StateForm OfState(Type state) =>
-        new(state, serializer, IsIdentity(state)) { WhyUnstored = _unstored.GetValueOrDefault(state) };
+    public StateForm OfResult(Type result) =>
+        IsIdentity(result) && result.IsSealed ? new(result, serializer) : new SerializedStateForm(result, serializer);
 
     public StateForm OfState(AggregateModel aggregate)
     {
         var type = aggregate.StateType;
-        if (!aggregate.IsPlainClass || IsIdentity(type))
-            return OfState(type);
-        return serializer is JsonEventSerializer { WithPrivateMembers: var whole }
-            ? StateForm.OfPlainClass(type, whole, TypeReflection.IsSupported ? new StateCopier(_json!, whole.Options).Compile(type) : null)
-            : StateForm.OfPlainClass(type, serializer, null, verifies: true);
+        var isIdentity = IsIdentity(type);
+        if (isIdentity && type.IsSealed && !(TypeReflection.IsSupported && CopiedStateForm.HasIdentities(type)))
+            return new(type, serializer);
+        var isPlainClass = aggregate.IsPlainClass && !isIdentity;
+        var own = isPlainClass && serializer is JsonEventSerializer json ? json.WithPrivateMembers : serializer;
+        var why = _unstored.GetValueOrDefault(type);
+        if (!TypeReflection.IsSupported)
+            return new SerializedStateForm(type, own, isPlainClass) { WhyUnstored = why };
+        return new CopiedStateForm(type, own, why is null ? ResetMembersOf(aggregate, own) : null, warnings.ReportLater)
+        {
+            WhyUnstored = why,
+        };
     }
 
     /// <summary>Refuses a type that loses something.</summary>
@@ -73,13 +82,44 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
     }
 
     /// <summary>A state that is always folded from its events loses nothing, whatever JSON would do to it.</summary>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
     private void CheckState(Type type, RoundTrip roundTrip)
     {
         if (writesSnapshots && roundTrip.LosesOnReading)
-            Check("state", type, roundTrip, " Or set the option SnapshotEvery to 0, so that the state is never stored.");
+            Check("state", type, roundTrip,
+                " Or set the option SnapshotEvery to 0, so that the state is never stored." + QueueRemedy(type));
         if (roundTrip.Losses.Count == 0)
             return;
         _unstored[type] = string.Join(' ', roundTrip.Losses);
-        warn($"The state '{type}' is never stored, so its streams cannot be truncated and it cannot move between silos. {_unstored[type]}");
+        warnings.Add($"The state '{type}' is never stored, so its streams cannot be truncated, and other silos fold it from its events. " +
+            _unstored[type]);
     }
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    private IgnoredMembers? ResetMembersOf(AggregateModel aggregate, IEventSerializer own)
+    {
+        var type = aggregate.StateType;
+        var contracts = own as JsonEventSerializer ?? new JsonEventSerializer().WithPrivateMembers;
+        Func<FieldInfo, bool> isIgnored = contracts == own ? StoredMembers.IsLeftOutOnPurpose : ValueComparison.IsLeftOut;
+        if (IgnoredMembers.Of(type, contracts.Options, isIgnored) is not { } ignored)
+            return null;
+        if (aggregate.Edition.KeepsIgnoredMembers)
+        {
+            aggregate.KeepsIgnoredMembers = true;
+            return null;
+        }
+        warnings.Add($"The serializer ignores {string.Join(" and ", ignored.Names)}, so Daybook resets that in '{type}' after each " +
+            $"event. If Apply must keep a value there, remove the attribute, or set {Edition.Setting}.");
+        return ignored;
+    }
+
+    /// <summary>The errors of JSON suggest how to store such a queue, which is rarely wanted.</summary>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    private static string QueueRemedy(Type state) => PrivateMembers.FieldsOf(state).FirstOrDefault(QueuedEvents.HoldsEvents) is { } queue
+        ? $" If '{StoredMembers.NameOf(queue)}' is a queue of pending events, do this instead: mark it with [JsonIgnore], and give " +
+            $"'{state.Name}' a parameterless constructor, which may be private."
+        : "";
 }

@@ -165,7 +165,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
             Read(recorded);
             return;
         }
-        var isFolded = aggregate.TryFold(ref state, recorded);
+        var isFolded = aggregate.TryFold(ref state, recorded, isPrivate: true);
         _states.Add(recorded, state);
         if (!isFolded && model.Codec.ChangesState(recorded.Type))
             throw new DaybookException(ErrorCode.UnknownType,

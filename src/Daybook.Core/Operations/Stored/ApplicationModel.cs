@@ -62,7 +62,7 @@ internal sealed class ApplicationModel(string path, BookModel code)
         {
             var kept = await partition!.Reader.FoldAsync(stream.Value, view, model, version, cancellationToken).ConfigureAwait(false);
             var json = new ArrayBufferWriter<byte>();
-            model.Form.Write(kept!, json);
+            model.Form.WriteUnchecked(kept!, json);
             return JsonElement.Parse(json.WrittenSpan);
         })
         {

@@ -190,7 +190,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     {
         try
         {
-            var verdict = _plan.Make(decision, request, targets, states, lookup, guesses: isShared || lookup is not null);
+            var verdict = _plan.Make(decision, request, targets, states, lookup, context.Now, guesses: isShared || lookup is not null);
             if (verdict.Kind == VerdictKind.NeedsStreams)
                 Widen(request, NeededWithinLimit(targets, lookup), isShared);
             else if (verdict.Kind == VerdictKind.Accepted && targets.Length > context.Limits.MaxStreams && targets[^1].IsTag)

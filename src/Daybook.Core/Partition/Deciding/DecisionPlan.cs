@@ -48,6 +48,7 @@ internal sealed class DecisionPlan
         _writes.Clear();
         Array.Clear(_fewEvents);
         _routing.Clear();
+        _folder.Begin(null, 0);
         Missing.Clear();
         _timers = null;
         (_draft, _isConstrained, _isWholeGuess, HasFoldedInPlace) = (null, false, false, false);
@@ -58,13 +59,15 @@ internal sealed class DecisionPlan
     /// <param name="targets">The aggregates that are locked; those that the command names come first.</param>
     /// <param name="states">Their states.</param>
     /// <param name="lookup">What the handler has looked up; null if it has no lookups.</param>
+    /// <param name="time">When it is decided, in UTC ticks.</param>
     /// <param name="guesses">Whether a decision that needs more streams is folded all the same.</param>
     /// <exception cref="DaybookException">An event is of an unknown type, needs a state that does not exist, or creates one that does; its
     /// key names none of the aggregates; it cannot be stored; or the fold fails.</exception>
     public Verdict Make(Decision? decision, WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states,
-        AggregateLookup? lookup, bool guesses)
+        AggregateLookup? lookup, long time, bool guesses)
     {
         Clear();
+        _folder.Begin(request, time);
         decision?.CopyTo(_emissions);
         var mayShareTimers = MayShareTimers(request);
         if (lookup is null && targets.Length == 1 && !mayShareTimers && targets[0].Model.Router?.Concerns(_emissions) != true)
@@ -171,7 +174,7 @@ internal sealed class DecisionPlan
                 events[end] = routed[end].Event;
             var (target, state) = index < targets.Length ? (targets[index], states[index]) : (Missing[index - targets.Length], default);
             if (Missing.Count == 0 || (index < targets.Length
-                ? target.Model.Form.IsStorable(state.State)
+                ? target.Model.Form.IsCopiedToFold(state.State)
                 : target.Model.Creates(((events[start] as TaggedEvent)?.Event ?? events[start]).GetType())))
                 Write(target, state, new(events, start, end - start));
             else
@@ -212,7 +215,7 @@ internal sealed class DecisionPlan
         target.Model.Spent.Add(before.State);
         var write = _folder.Write(target, before, events);
         _writes.Add(write);
-        HasFoldedInPlace |= ReferenceEquals(write.State, before.State) && !target.Model.Form.IsStorable(before.State);
+        HasFoldedInPlace |= ReferenceEquals(write.State, before.State) && !target.Model.Form.IsCopiedToFold(before.State);
         _isConstrained |= target.Model.Constraint is not null;
     }
 }

@@ -7,26 +7,42 @@ namespace Daybook.Core.Partition;
 /// <param name="checks">See <see cref="BookModel.ChecksFolds"/>.</param>
 internal sealed class EventFolder(bool checks)
 {
+    private WriteRequest? _request;
+    private long _time;
+    private EventMetadata? _metadata;
+
+    /// <summary>Names the command whose events follow, and its time in UTC ticks; null for none.</summary>
+    public void Begin(WriteRequest? request, long time)
+    {
+        _request = request;
+        _time = time;
+        _metadata = null;
+    }
+
     /// <param name="target">The aggregate.</param>
     /// <param name="before">Its state.</param>
     /// <param name="events">Its new events; they are replaced in place.</param>
     public StreamWrite Write(Target target, StreamState before, ArraySegment<object> events)
     {
         var (state, version) = before;
-        var (isKnown, isCreated) = (version == 0 || state is not null, false);
+        var mayBeDeleted = target.Model.Conventions is { Deletions: not null } or { Fallback: not null };
+        var isKnown = version == 0 || state is not null || mayBeDeleted;
+        var isCreated = false;
+        var metadata = target.Model.NeedsMetadata ? _metadata ??= _request!.Header(_time).AsRecorded() : null;
         List<(int Index, object Command)>? timers = null;
         for (var i = 0; i < events.Count; i++)
         {
             var emitted = Taken(target.Model.Codec, events[i]);
             var given = (events[i] as TaggedEvent)?.Event ?? events[i];
             var earlier = state;
-            var isFolded = Fold(target, ref state, isKnown, given, emitted.Read, emitted.ChangesState);
+            var context = new EventContext(target.Stream, new StreamVersion(version + i + 1), metadata!);
+            var isFolded = isKnown && Fold(target, ref state, given, emitted, context, isPrivate: state != before.State);
             if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
                 (timers ??= []).Add((i, timer.Command));
             events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
             if (target.Model.Dependency is not null)
                 target.Model.Codec.Transform.Folded(target.Model, target.Stream, earlier, state, events[i]);
-            isCreated |= state is not null;
+            isCreated = state is not null || (isCreated && !isFolded);
             if (!isFolded) // after sealing, whose rejection of a value takes precedence
                 CheckCreation(target, emitted, ref isCreated);
         }
@@ -35,20 +51,20 @@ internal sealed class EventFolder(bool checks)
         return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
     }
 
-    /// <summary>Folds an event into a state if that is known.</summary>
     /// <returns>Whether a method of the state was called.</returns>
-    private bool Fold(Target target, ref object? state, bool isKnown, object emitted, object read, bool changesState)
+    private bool Fold(Target target, ref object? state, object given, EmittedEvent emitted, in EventContext context, bool isPrivate)
     {
+        var (model, read) = (target.Model, emitted.Read);
         try
         {
-            if (checks && isKnown && emitted is not EventData)
-                FoldCheck.Run(target.Model, state, emitted);
-            var isFirst = state is null;
-            if (isKnown ? target.Model.TryFold(ref state, read, target.Stream) : target.Model.Knows(read.GetType()))
-                return isKnown;
-            if (changesState && isFirst && isKnown && target.Model.Knows(read.GetType()))
+            if (state is null && emitted.ChangesState && !model.Creates(read.GetType()) && model.Applies(read.GetType()))
                 throw NotCreated(target, read.GetType());
-            if (isFirst && emitted is ScheduledCommand or CancelledCommand)
+            if (checks && given is not EventData)
+                FoldCheck.Run(model, state, given, context);
+            if (model.TryFold(ref state, read, context, isPrivate))
+                return true;
+            var mayBeDeleted = model.Conventions.Deletions is not null && context.Version.Value > 1;
+            if (state is null && !mayBeDeleted && given is ScheduledCommand or CancelledCommand)
                 throw new DaybookException(ErrorCode.HandlerFailed,
                     $"A timer belongs to an aggregate, and '{target.Stream}' does not exist yet. Emit the event that creates it first.");
             return false;

@@ -34,7 +34,7 @@ internal static class StateSizes
     /// <summary>Call it when a stream has got a new state, whose events are not durable yet.</summary>
     public static void Changed(PartitionContext context, HotStream hot, long version)
     {
-        if (StateForm.KnownSizeOf(hot.State) is { } bytes)
+        if (SerializedStateForm.KnownSizeOf(hot.State) is { } bytes)
             context.Cache.Resize(hot, bytes * Expansion);
         else if (context.Cache.MostBytes != long.MaxValue && ExtentOf(hot) is var extent && IsDue(hot, extent, version))
             Measure(context, hot, extent);
@@ -56,7 +56,7 @@ internal static class StateSizes
         hot.Extent = extent;
         if (hot.State is null || context.Cache.MostBytes == long.MaxValue)
             context.Cache.Resize(hot, 0);
-        else if (TypeReflection.IsSupported && StateForm.KnownSizeOf(hot.State) is null)
+        else if (TypeReflection.IsSupported && SerializedStateForm.KnownSizeOf(hot.State) is null)
             context.Cache.Resize(hot, ObjectSize.Of(hot.State, context.Cache.MostStateBytes));
         else
             context.Cache.Resize(hot, Math.Max(1, FromStoredForm(context, hot)));

@@ -57,7 +57,7 @@ internal sealed class InlineStates(PartitionServices services)
     }
 
     private bool Suits(AggregateModel? model, object? state) =>
-        model is not null && state is not null && Suit(model, services.Limits) && model.Form.IsStorable(state);
+        model is not null && state is not null && Suit(model, services.Limits) && model.Form.IsCopiedToFold(state);
 
     private static bool TryWrite(string stream, AggregateModel model, object state, SmallBuffer buffer, FoldWatch watch)
     {
@@ -65,8 +65,8 @@ internal sealed class InlineStates(PartitionServices services)
         watch.Enter(stream);
         try
         {
-            model.Form.Write(state, buffer);
-            return buffer.Length <= InlineState.MostBytes;
+            model.Form.WriteUnchecked(state, buffer);
+            return buffer.Length <= InlineState.MostBytes && model.Form.WhyNotEqual(state, buffer.Written) is null;
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -85,6 +85,8 @@ internal sealed class InlineStates(PartitionServices services)
         private Memory<byte> _free;
 
         public int Length { get; set; }
+
+        public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, Length);
 
         /// <summary>The copies share arrays, because each object that outlives a garbage collection makes it longer.</summary>
         public ReadOnlyMemory<byte> Copy()

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Daybook.Core.Common;
 using Daybook.Core.Model;
 
@@ -30,10 +31,36 @@ internal static class SentState
         encoder.WriteByte(kept is null ? (byte)0 : (byte)1);
         if (kept is null)
             return;
-        encoder.WriteInt64(fingerprint);
+        var form = aggregate!.Form;
+        var isExact = form.IsKnownToReadBack(kept);
+        var bytes = isExact ? default : Checked(form, kept, out isExact);
+        encoder.WriteInt64(isExact ? fingerprint : InexactFingerprint(aggregate));
         var place = encoder.BeginLength();
-        aggregate!.Form.Write(kept, encoder);
+        if (isExact && bytes.IsEmpty)
+            form.WriteUnchecked(kept, encoder);
+        else
+            encoder.WriteRaw(bytes.Span);
         encoder.EndLength(place);
+    }
+
+    /// <summary>No receiver trusts it, so each folds the events. The bytes then serve only a client that cannot.</summary>
+    private static long InexactFingerprint(AggregateModel aggregate) => ~aggregate.ShapeFingerprint;
+
+    /// <returns>The stored form; empty if there is none.</returns>
+    private static ReadOnlyMemory<byte> Checked(StateForm form, object kept, out bool isExact)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        try
+        {
+            form.WriteUnchecked(kept, bytes);
+            isExact = form.WhyNotEqual(kept, bytes.WrittenSpan) is null;
+            return bytes.WrittenMemory;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException) // code of the application
+        {
+            isExact = false;
+            return default;
+        }
     }
 
     private static object? Read(ref RecordDecoder decoder, AggregateModel? aggregate, bool isResponse)
@@ -42,12 +69,13 @@ internal static class SentState
             return null;
         var fingerprint = decoder.ReadInt64();
         var bytes = decoder.ReadRaw(decoder.ReadInt32()).ToArray();
+        var isInexact = aggregate is not null && fingerprint == InexactFingerprint(aggregate);
         try
         {
             return aggregate is not null && (isResponse ? fingerprint == aggregate.ShapeFingerprint
                     : aggregate.Trusts(fingerprint) && aggregate.Dependency is not { NeedsLocalFold: true })
                 ? aggregate.Form.ReadKept(bytes)
-                : new ForeignState(bytes, fingerprint);
+                : new ForeignState(bytes, fingerprint) { IsInexact = isInexact };
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -59,4 +87,8 @@ internal static class SentState
 /// <summary>A state that this process cannot use, because its sender has another shape or fold. Fold the events instead.</summary>
 /// <param name="Bytes">The sender's stored form.</param>
 /// <param name="Fingerprint">The fingerprint of the sender's type.</param>
-internal sealed record ForeignState(ReadOnlyMemory<byte> Bytes, long Fingerprint);
+internal sealed record ForeignState(ReadOnlyMemory<byte> Bytes, long Fingerprint)
+{
+    /// <summary>Whether the sender has the same shape, but the state does not read back as an equal one.</summary>
+    public bool IsInexact { get; init; }
+}

@@ -30,10 +30,12 @@ internal static class PreparedStates
 
     private static StreamWrite Fold(PartitionContext context, StreamHead head, StreamWrite write)
     {
-        // A state that is not storable may be changed in place, and the fold may fail halfway.
-        if (write.Model is not { Dependency: null } model || !StateCache.TryGet(head, model, out var state)
-            || !model.Form.IsStorable(state))
+        // The fold may fail halfway, so it must not change the cached state.
+        if (write.Model is not { Dependency: null, NeedsMetadata: false } model || !StateCache.TryGet(head, model, out var cached)
+            || !model.Form.IsCopiedToFold(cached))
             return write;
+        var state = cached;
+        var version = write.FirstVersion;
         context.Watch.Enter(null);
         try
         {
@@ -41,8 +43,11 @@ internal static class PreparedStates
             {
                 if ((written is TaggedEvent tagged ? tagged.Event : written) is not EventData stored)
                     return write;
-                if (!model.Codec.IsIgnored(stored.Type))
-                    model.TryFold(ref state, model.Codec.Read(stored.Type, stored.Data.Span), write.Stream);
+                var place = new EventContext(write.Stream, new StreamVersion(version++), null!);
+                if (model.Codec.IsIgnored(stored.Type))
+                    model.Skip(ref state, place, isPrivate: state != cached);
+                else
+                    model.TryFold(ref state, model.Codec.Read(stored.Type, stored.Data.Span), place, isPrivate: state != cached);
             }
 
             return write with { State = state, StateIsKnown = true };

@@ -32,13 +32,28 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         {
             var cached = CacheOf(stream, model, version);
             using var turn = await cached.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
-            return await FoldWatch.RunAsync(scheduler, time, handlerTimeout,
-                watch => FoldAsync(stream, model, version, cached, watch, cancellationToken)).ConfigureAwait(false);
+            try
+            {
+                return await FoldFromAsync(cached.Last.Version <= version ? cached.Last : default).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code is ErrorCode.Truncated && sent.IsInexact)
+            {
+                var snapshot = await owners.QueryAsync(new SnapshotStateRpc(owners.Map.Of(stream), stream, model), cancellationToken)
+                    .ConfigureAwait(false);
+                if (snapshot.State is ForeignState)
+                    throw;
+                return snapshot.Version <= version
+                    ? await FoldFromAsync(snapshot).ConfigureAwait(false)
+                    : throw new DaybookException(ErrorCode.Unavailable, $"The stream '{stream}' has changed during the read. Try again.");
+            }
+
+            async Task<object?> FoldFromAsync(StreamState start) => await FoldWatch.RunAsync(scheduler, time, handlerTimeout,
+                watch => FoldAsync(stream, model, start, version, cached, watch, cancellationToken)).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated)
         {
             return model.CanReplaceEvents(sent.Bytes, sent.Fingerprint)
-                ? model.Form.ReadKept(sent.Bytes)
+                ? model.Form.ReadKept(sent.Bytes, isVerified: false)
                 : throw new DaybookException(ErrorCode.Truncated,
                     $"The owner of stream '{stream}' has another shape of '{model.StateType}', and the state cannot be folded here " +
                     "because its first events were deleted. Give the type the same members in all processes.", e);
@@ -65,18 +80,19 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         }
     }
 
-    private async ValueTask<object?> FoldAsync(
-        StreamId stream, AggregateModel model, long version, Folded cached, FoldWatch watch, CancellationToken cancellationToken)
+    private async ValueTask<object?> FoldAsync(StreamId stream, AggregateModel model, StreamState start, long version, Folded cached,
+        FoldWatch watch, CancellationToken cancellationToken)
     {
-        var (state, folded) = cached.Last.Version <= version ? cached.Last : default;
+        var (state, folded) = start;
         while (folded < version)
         {
             var page = await owners.ReadHistoryAsync(stream, folded + 1, version, cancellationToken).ConfigureAwait(false);
             if (page.Count == 0 || page[^1].Version.Value != folded + page.Count)
                 throw new DaybookException(ErrorCode.Truncated, $"Events of stream '{stream}' after version {folded} were deleted.");
-            state = await EventStreamReader.FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false);
+            state = await EventStreamReader.FoldAsync(model, state, page, watch, isPrivate: false, cancellationToken)
+                .ConfigureAwait(false);
             folded += page.Count;
-            if (folded > cached.Last.Version && model.Form.IsStorable(state)) // any other state may be changed by its user
+            if (folded > cached.Last.Version && model.Form.IsCopiedToFold(state)) // any other state may be changed by its user
                 cached.Last = new StreamState(state, folded);
         }
 

@@ -77,7 +77,8 @@ internal sealed class MessageInbox(
                 var (target, (state, version)) = (grant.Targets.Span[i], grant.States[i]);
                 if (state is not ForeignState sent)
                     continue;
-                if (target.Model.Dependency is not { NeedsLocalFold: true } || !target.Model.Trusts(sent.Fingerprint))
+                var isOwnFold = target.Model.Dependency is { NeedsLocalFold: true } && target.Model.Trusts(sent.Fingerprint);
+                if (!isOwnFold && !sent.IsInexact)
                     log.Foreign(target.Model.Category);
                 state = await with.FoldAsync(target.Stream, target.Model, version, sent, router.Closing.Token).ConfigureAwait(false);
                 grant.States[i] = new(state, version);

@@ -36,7 +36,8 @@ internal sealed class NetworkTransport(MessageCodec codec, Action<PartitionId, b
             return decoded;
         for (var i = 0; i < grant.States.Length; i++)
         {
-            if (grant.Targets.Span[i].Model?.Dependency is { NeedsLocalFold: true })
+            var needsLocalFold = grant.Targets.Span[i].Model?.Dependency is { NeedsLocalFold: true };
+            if (needsLocalFold || grant.States[i].State is ForeignState { IsInexact: true })
                 grant.States[i] = granted[i];
             else if (grant.States[i].State is ForeignState)
                 return decoded;

@@ -98,11 +98,11 @@ internal sealed class AsOfReader(
             page.AddRange(slice.Events(partition));
             if ((bytes += slice.Encoded.Length) < PageBytes && page.Count < PageEvents)
                 continue;
-            state = await EventStreamReader.FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false);
+            state = await EventStreamReader.FoldAsync(model, state, page, watch, isPrivate: true, cancellationToken).ConfigureAwait(false);
             (page, bytes) = ([], 0);
         }
         return (version, folds
-            ? await EventStreamReader.FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false)
+            ? await EventStreamReader.FoldAsync(model, state, page, watch, isPrivate: true, cancellationToken).ConfigureAwait(false)
             : await streams.FoldAsync(stretch.Stream, version >= stretch.View.SnapshotVersion ? stretch.View : atStart, model, version,
                 cancellationToken, watch).ConfigureAwait(false));
     }

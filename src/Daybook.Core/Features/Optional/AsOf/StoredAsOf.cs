@@ -58,7 +58,7 @@ internal sealed class StoredAsOf(StoredSource source, PartitionMap map)
         if (kept is null)
             return null;
         var json = new ArrayBufferWriter<byte>();
-        model.Form.Write(kept, json);
+        model.Form.WriteUnchecked(kept, json);
         return StoredText.Of(JsonElement.Parse(json.WrittenSpan));
     }
 }

@@ -70,12 +70,12 @@ internal sealed class SnapshotRedaction(RedactionPlan plan, RemovalContext conte
             var events = context.Owner.Reads.Streams.ForwardsAsync(stream, view, folded + 1, version, cancellationToken);
             await foreach (var recorded in events.ConfigureAwait(false))
             {
-                state = await EventStreamReader.FoldAsync(model, state, [plan.Redact(recorded)], watch, cancellationToken)
+                state = await EventStreamReader.FoldAsync(model, state, [plan.Redact(recorded)], watch, isPrivate: true, cancellationToken)
                     .ConfigureAwait(false);
             }
         }
         _folded = (model, state, version);
-        return state is not null && model.Form.IsStorable(state) ? Serialize(model, state, watch) : null;
+        return state is not null && model.Form.IsCopiedToFold(state) ? Serialize(model, state, watch) : null;
     }
 
     private byte[]? Serialize(AggregateModel model, object state, FoldWatch watch)

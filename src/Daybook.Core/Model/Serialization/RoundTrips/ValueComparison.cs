@@ -68,7 +68,7 @@ internal sealed class ValueComparison(bool includesIgnored = false)
     }
 
     /// <returns>Null if the values have to be compared by their parts.</returns>
-    private static bool? AreEqualLeaves(object value, object copy) => (value, copy) switch
+    public static bool? AreEqualLeaves(object value, object copy) => (value, copy) switch
     {
         (DateTime one, DateTime other) => one == other && one.Kind == other.Kind,
         (DateTimeOffset one, DateTimeOffset other) => one.EqualsExact(other),
@@ -107,7 +107,7 @@ internal sealed class ValueComparison(bool includesIgnored = false)
         : field.IsPrivate;
 
     /// <summary>Other serializers have their own attributes, such as <c>[IgnoreDataMember]</c>.</summary>
-    private static bool IsLeftOut(FieldInfo field) => StoredMembers.IsLeftOutOnPurpose(field)
+    public static bool IsLeftOut(FieldInfo field) => StoredMembers.IsLeftOutOnPurpose(field)
         || field.CustomAttributes.Concat(StoredMembers.PropertyOf(field)?.CustomAttributes ?? []).Select(mark => mark.AttributeType.Name)
             .Any(name => name == nameof(NonSerializedAttribute)
                 || (name.Contains("Ignore", StringComparison.Ordinal) && !name.StartsWith("Json", StringComparison.Ordinal)));

@@ -93,7 +93,8 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
         member.Last?.Clear();
         var verdict = decider.Decide(request, request.All, states, isShared);
         if (LastDecision.Suits(request) && canBeKept && request.All!.Length <= context.Limits.MaxStreams
-            && (verdict.IsWholeGuess || (isShared && verdict.Kind == VerdictKind.Accepted)))
+            && (verdict.IsWholeGuess || (isShared && verdict.Kind == VerdictKind.Accepted))
+            && LastDecision.Suits(verdict.Writes))
             (member.Last ??= new()).Keep(request.All, states, verdict.Writes, decider.Routed);
         return verdict;
     }

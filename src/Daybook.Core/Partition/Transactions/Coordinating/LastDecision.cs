@@ -21,6 +21,9 @@ internal sealed class LastDecision
     public static bool Suits(WriteRequest request) =>
         request is { HasLookups: true, Binding.TakesContext: false, First.Model.Codec.Transforms: false };
 
+    /// <summary>A fold may have put the time into a state.</summary>
+    public static bool Suits(List<StreamWrite> writes) => !writes.Exists(static write => write.Model is { NeedsMetadata: true });
+
     /// <summary>Keeps a decision. The targets that have no state were guessed to be absent.</summary>
     public void Keep(Target[] targets, ReadOnlySpan<StreamState> states, List<StreamWrite> writes, IReadOnlyList<RoutedEvent> routed)
     {

@@ -92,7 +92,7 @@ internal sealed class TentativeStates
         foreach (var target in targets)
         {
             ref readonly var stream = ref CollectionsMarshal.AsSpan(_streams)[PlaceOf(target.Stream)];
-            canBeShared &= stream.IsKnown && target.Model.Form.IsStorable(stream.State.State);
+            canBeShared &= stream.IsKnown && target.Model.Form.IsCopiedToFold(stream.State.State);
             _shown.Add(stream.State);
         }
         return CollectionsMarshal.AsSpan(_shown);

@@ -47,6 +47,7 @@ internal enum RpcKind : byte
     ClaimingSurvey = 46,
     Query = 47,
     SharedWait = 48,
+    SnapshotState = 49,
 }
 
 /// <summary>A request to the owner of a partition in another process. Each kind defines its wire format and that of its response.</summary>

@@ -91,7 +91,8 @@ internal sealed class JournalFold(
         try
         {
             await aggregate.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
-            state = (EventStreamReader.Fold(aggregate, state.Kept, recorded, watch), state.Version + 1, state.Bytes + recorded.Data.Length);
+            var kept = EventStreamReader.Fold(aggregate, state.Kept, recorded, watch, isPrivate: true);
+            state = (kept, state.Version + 1, state.Bytes + recorded.Data.Length);
             if (state.Version == last)
             {
                 found(stream, state.Kept is null ? null : EventStreamReader.Open(stream.Value, aggregate.Form, state.Kept, watch));

@@ -49,7 +49,7 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
             isBroken = isBroken || !TryFold(ref before, stored, watch);
             try
             {
-                after = EventStreamReader.Fold(model, after, redacted, watch);
+                after = EventStreamReader.Fold(model, after, redacted, watch, isPrivate: true);
             }
             catch (DaybookException e) when (!isBroken && !e.IsTransient)
             {
@@ -104,7 +104,7 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
     {
         try
         {
-            state = EventStreamReader.Fold(model, state, stored, watch);
+            state = EventStreamReader.Fold(model, state, stored, watch, isPrivate: true);
             return true;
         }
         catch (DaybookException e) when (SnapshotRedaction.IsLasting(e))

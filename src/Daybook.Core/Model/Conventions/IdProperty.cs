@@ -5,33 +5,44 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.Core.Model;
 
-/// <summary>The <c>Id</c> of a plain class. Marten sets it from the stream, so such classes rarely take it from an event.</summary>
+/// <summary>The <c>Id</c> of a state. Marten sets it from the stream, so such classes rarely take it from an event.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Generated models keep all members of their states.")]
-internal sealed class IdProperty(PropertyInfo property, Func<string, object?> parse)
+internal sealed class IdProperty(StateMember member, Func<string, object?> parse)
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
+    /// <summary>Whether the key replaces whatever the first event leaves there. Otherwise it only fills an empty member.</summary>
+    public bool IsOverwritten { get; private init; }
+
+    /// <summary>The rule without an edition.</summary>
     /// <returns>Null if the state has no such property with a setter, or its type cannot be made from a key.</returns>
     public static IdProperty? Of(Type? state) => state is null ? null
         : state.GetProperty("Id", Declared) is not { } id ? Of(state.BaseType)
         : id is { CanRead: true, CanWrite: true } && (ParserOf(id.PropertyType) ?? WrapperOf(id.PropertyType)) is { } parser
-            ? new(id, parser)
+            ? new(StateMember.Of(id), parser)
             : null;
 
-    /// <summary>A new state with its key, unless it has an id or the key is of another type. It is a copy, because <c>Create</c> may
-    /// return a shared object.</summary>
-    public object Fill(object state, string key)
+    /// <summary>The rule of the edition.</summary>
+    /// <returns>Null if the state has no such public member, or its type cannot be made from a key.</returns>
+    public static IdProperty? Overwritten(Type state) =>
+        StateMember.AllOf(state).FirstOrDefault(each => each.IsPublic && each.IsNamed("Id")) is { } id
+        && (ParserOf(id.Type) ?? WrapperOf(id.Type)) is { } parser
+            ? new(id, parser) { IsOverwritten = true }
+            : null;
+
+    /// <summary>Whether a state needs its key after an event. An <c>Apply</c> may return a new object without it.</summary>
+    public bool IsDue(object state, bool isNew) => isNew ? IsOverwritten || IsEmpty(state) : IsOverwritten && IsEmpty(state);
+
+    /// <summary>Leaves the state as it is if the key is of another type.</summary>
+    public void Set(object state, string key)
     {
-        if (!IsEmpty(property.GetValue(state)) || parse(key) is not { } id)
-            return state;
-        var copy = MemberwiseClone(state);
-        property.SetValue(copy, id);
-        return copy;
+        if (parse(key) is { } id)
+            member.Set(state, id);
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "The default value of a struct needs no constructor.")]
-    private static bool IsEmpty(object? id) =>
-        id is null or "" || (id is ValueType && id.Equals(RuntimeHelpers.GetUninitializedObject(id.GetType())));
+    public bool IsEmpty(object state) => member.Get(state) is var id
+        && (id is null or "" || (id is ValueType && id.Equals(RuntimeHelpers.GetUninitializedObject(id.GetType()))));
 
     private static Func<string, object?>? ParserOf(Type declared) => (Nullable.GetUnderlyingType(declared) ?? declared) switch
     {
@@ -48,7 +59,4 @@ internal sealed class IdProperty(PropertyInfo property, Func<string, object?> pa
             && type.GetConstructor([only.PropertyType]) is { } wrap
             ? key => parser(key) is { } value ? wrap.Invoke(BindingFlags.DoNotWrapExceptions, null, [value], null) : null
             : null;
-
-    [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    private static extern object MemberwiseClone(object state);
 }

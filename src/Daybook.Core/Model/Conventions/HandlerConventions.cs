@@ -1,0 +1,134 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// Applies the conventions of Wolverine to one handler, and finds those that would have no effect; see docs/reference/marten.md. The
+/// edition refuses the latter.
+/// </summary>
+/// <param name="binding">The handler.</param>
+/// <param name="handler">Its method.</param>
+/// <param name="report">Receives each finding as a sentence with its remedy.</param>
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Kept)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Kept)]
+internal sealed class HandlerConventions(CommandBinding binding, MethodInfo handler, Action<string> report)
+{
+    private const string Kept = "Generated models keep the public methods of handlers' classes, and the properties of commands.";
+    private const BindingFlags Public = BindingFlags.Public | BindingFlags.Static | BindingFlags.Instance | BindingFlags.FlattenHierarchy;
+
+    private static readonly string[] s_hooks =
+        ["Validate", "Before", "Load", "After", "PostProcess", "AfterCommit", "Finally", "OnException", "Consume", "Consumes", "Handles"];
+
+    /// <summary>Without arguments, these ask for what Daybook does anyway.</summary>
+    private static readonly string[] s_harmless =
+    [
+        "AggregateHandler", "ConsistentAggregateHandler", "WolverineHandler", "Transactional", "Aggregate", "WriteAggregate",
+        "ReadAggregate", "ConsistentAggregate",
+    ];
+
+    private readonly Type _declarer = handler.DeclaringType!;
+    private readonly PropertyInfo[] _properties = binding.CommandType.GetProperties(BindingFlags.Public | BindingFlags.Instance);
+
+    private string Name => $"{_declarer.Name}.Handle({binding.CommandType.Name})";
+
+    /// <summary>The method of a handler that a generated model has registered; null if it is not found.</summary>
+    public static MethodInfo? Find(CommandBinding binding, Type declarer) => HandlersOf(declarer)
+        .Where(method => method.GetParameters()[0].ParameterType == binding.CommandType)
+        .OrderByDescending(method => method.ReturnType.Namespace == nameof(Daybook)).FirstOrDefault();
+
+    public void Apply()
+    {
+        foreach (var method in _declarer.GetMethods(Public).Where(IsHook).OrderBy(method => method.Name, StringComparer.Ordinal))
+            AddHook(method);
+        CheckMarks();
+        foreach (var parameter in handler.GetParameters().Skip(1).Where(IsKeyedByName))
+            CheckKey(parameter);
+        if (binding.ReturnsEvents)
+            AddVersionCheck();
+    }
+
+    private static IEnumerable<MethodInfo> HandlersOf(Type declarer) =>
+        declarer.GetMethods(Public).Where(method => method is { Name: "Handle", IsStatic: true } && method.GetParameters().Length > 1);
+
+    private static bool IsHook(MethodInfo method) => s_hooks.Any(name => method.Name == name || method.Name == $"{name}Async")
+        || ForeignMarks.Has(method, "WolverineBefore", "WolverineAfter", "WolverineFinally", "WolverineOnException", "Before", "After");
+
+    private void AddHook(MethodInfo method)
+    {
+        var validation = Validations.IsValidation(method) ? Validations.Bind(method, handler) : null;
+        var name = $"{_declarer.Name}.{method.Name}";
+        if (validation is not null && binding.Edition.FollowsConventions)
+            binding.Validations = [.. binding.Validations, validation];
+        else if (validation is not null && !IsCalled(method))
+            report($"{name} is never called. Call it from the handler, or set {Edition.Setting}.");
+        else if (validation is null && Concerns(method) && (binding.Edition.FollowsConventions || !IsCalled(method)))
+            report($"Wolverine would call {name} for {Name}, but Daybook does not. Only a synchronous, static Validate or Before is " +
+                "called, with arguments of the handler; it returns a Decision, ProblemDetails, messages or nothing. Load data with " +
+                "IPrepare, and do later work in a reaction. If the method is a helper, rename it or make it private.");
+    }
+
+    /// <summary>False for a method that belongs to another handler of the class, or to none.</summary>
+    private bool Concerns(MethodInfo method)
+    {
+        var taken = Array.ConvertAll(method.GetParameters(), parameter => parameter.ParameterType);
+        if (taken.Contains(binding.CommandType))
+            return true;
+        var isOfAnother = HandlersOf(_declarer).Any(other => taken.Contains(other.GetParameters()[0].ParameterType)
+            || (Validations.IsValidation(method) && Validations.Bind(method, other) is not null));
+        return method.IsStatic && !isOfAnother && (binding.ReturnsEvents || binding.Aggregates.Any(each => taken.Contains(each.StateType)));
+    }
+
+    private bool IsCalled(MethodInfo method) => TypeReflection.IsSupported && CodeReader.MembersOf(handler).Contains(method);
+
+    private void CheckMarks()
+    {
+        var marks = handler.GetParameters().SelectMany(parameter => parameter.CustomAttributes)
+            .Concat(handler.CustomAttributes).Concat(_declarer.CustomAttributes);
+        foreach (var mark in ForeignMarks.In(marks))
+        {
+            var hasArguments = mark.NamedArguments.Count > 0 || mark.ConstructorArguments.Any(argument => argument.Value is not null);
+            if (hasArguments || !s_harmless.Contains(ForeignMarks.NameOf(mark)))
+                report($"[{ForeignMarks.NameOf(mark)}] has no effect on {Name}. Remove it. Name a key with [KeyedBy], mark an optional " +
+                    "state as nullable, and put middleware into a behavior.");
+        }
+        foreach (var marked in _properties.Where(each => ForeignMarks.Has(each, "Identity") && !binding.KeyProperties.Contains(each.Name)))
+            report($"[Identity] on {binding.CommandType.Name}.{marked.Name} has no effect. Name that property with [KeyedBy] in {Name}.");
+    }
+
+    private bool IsKeyedByName(ParameterInfo parameter) =>
+        !parameter.IsDefined(typeof(KeyedByAttribute)) && !parameter.IsDefined(typeof(FixedKeyAttribute))
+        && !parameter.IsDefined(typeof(PreparedAttribute)) && AggregateOf(parameter) is not null;
+
+    private void CheckKey(ParameterInfo parameter)
+    {
+        var isOnlyOne = handler.GetParameters().Count(other => other.ParameterType == parameter.ParameterType) == 1;
+        string[] names = [parameter.Name!, $"{parameter.Name}Id", .. isOnlyOne ? [$"{parameter.ParameterType.Name}Id"] : (string[])[]];
+        var candidates = names.Select(PropertyOf).OfType<PropertyInfo>().Select(property => property.Name).Distinct().ToArray();
+        if (candidates is [var chosen, _, ..])
+            report($"The key of the parameter '{parameter.Name}' of {Name} could be '{string.Join("' or '", candidates)}'. " +
+                $"Choose one with [KeyedBy]. Without an edition, it is '{chosen}'.");
+    }
+
+    /// <summary>A handler that returns events cannot reject its command, so Wolverine compares the versions for it.</summary>
+    private void AddVersionCheck()
+    {
+        if (PropertyOf("Version") is not { } expected || binding.KeyProperties.Contains(expected.Name))
+            return;
+        var number = Nullable.GetUnderlyingType(expected.PropertyType) ?? expected.PropertyType;
+        var first = Array.Find(handler.GetParameters(), parameter => AggregateOf(parameter) is not null);
+        if (first is null || (number != typeof(int) && number != typeof(long)))
+            return;
+        if (binding.Edition.FollowsConventions && AggregateOf(first)!.Conventions.Version is { } actual)
+            binding.Validations = [Validations.OfVersion(expected, first.Position - 1, actual), .. binding.Validations];
+        else
+            report($"{binding.CommandType.Name}.Version is not compared with the version of the stream. If it should be, use the " +
+                $"edition and give {first.ParameterType.Name} a property Version. Otherwise rename it, or return a Decision from {Name}.");
+    }
+
+    private AggregateModel? AggregateOf(ParameterInfo parameter) =>
+        parameter.Position == 0 ? null : binding.Aggregates.FirstOrDefault(aggregate => aggregate.StateType == parameter.ParameterType);
+
+    private PropertyInfo? PropertyOf(string name) =>
+        Array.Find(_properties, property => property.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+}
