@@ -20,19 +20,26 @@ internal sealed class CompiledCode
 
     private readonly string _name;
     private readonly byte[] _image;
-    private readonly CompiledCode[] _libraries;
+    private readonly CompiledCode[] _libraries = [];
 
     public CompiledCode(string name, string source, params CompiledCode[] libraries)
+        : this(Parse(name, source).AddReferences(libraries.Select(library => MetadataReference.CreateFromImage(library._image)))) =>
+        _libraries = libraries;
+
+    public CompiledCode(Compilation compilation)
+    {
+        using var image = new MemoryStream();
+        var result = compilation.Emit(image);
+        Assert.True(result.Success, string.Join('\n', result.Diagnostics.Where(each => each.Severity == DiagnosticSeverity.Error)));
+        _name = compilation.AssemblyName!;
+        _image = image.ToArray();
+    }
+
+    public static Compilation Parse(string name, string source)
     {
         var options = new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release,
             deterministic: true, nullableContextOptions: NullableContextOptions.Enable);
-        var references = s_references.Concat(libraries.Select(library => MetadataReference.CreateFromImage(library._image)));
-        using var image = new MemoryStream();
-        var result = CSharpCompilation.Create(name, [CSharpSyntaxTree.ParseText(Usings + source)], references, options).Emit(image);
-        Assert.True(result.Success, string.Join('\n', result.Diagnostics.Where(each => each.Severity == DiagnosticSeverity.Error)));
-        _name = name;
-        _image = image.ToArray();
-        _libraries = libraries;
+        return CSharpCompilation.Create(name, [CSharpSyntaxTree.ParseText(Usings + source)], s_references, options);
     }
 
     /// <summary>Loads it as a new process would: with new static fields and cold caches, also in its libraries and in Noda Time.</summary>
