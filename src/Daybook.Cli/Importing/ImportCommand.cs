@@ -65,7 +65,8 @@ internal static class ImportCommand
             if (!File.Exists(file))
                 return await WriteMapAsync(store, file, output).ConfigureAwait(false);
             var map = await ImportMap.ReadAsync(file).ConfigureAwait(false);
-            await map.CheckAsync(store).ConfigureAwait(false);
+            var unscoped = await map.CheckAsync(store).ConfigureAwait(false);
+            await ImportWarnings.WriteUnscopedAsync(unscoped, output).ConfigureAwait(false);
             using var streams = new TemporaryMap<CopiedStream>();
             await CopyAsync(store, map, to, streams, words).ConfigureAwait(false);
             return await CompareAsync(store, streams, to, words).ConfigureAwait(false);
@@ -85,6 +86,13 @@ internal static class ImportCommand
         await output.WriteLineAsync(
             $"Wrote '{file}' with the event types ({map.Events.Count}) and aggregates ({map.Streams.Count}) of the store. Nothing was " +
             "copied yet: set the names that they have in the book, then run the same command again.").ConfigureAwait(false);
+        if (map.Members is not null)
+            await output.WriteLineAsync(
+                "The events have names in snake case, which Daybook reads as zero or null unless they are renamed. Check \"members\", " +
+                "and replace each null. Map a dictionary key, or a name that [JsonPropertyName] gives, to itself.").ConfigureAwait(false);
+        if (map.Tenants is not null)
+            await output.WriteLineAsync("Some tenants have names that Daybook does not allow. Give them others under \"tenants\".")
+                .ConfigureAwait(false);
         return Found;
     }
 

@@ -8,28 +8,49 @@ namespace Daybook.Cli.Importing;
 /// <summary>The file that maps the event types and streams of Marten to their names in the book.</summary>
 /// <param name="Events">The alias of each event type, and the name of the type in the book: that of its
 /// <see cref="EventTypeAttribute"/>.</param>
-/// <param name="Streams">The alias of each aggregate, and the name of its streams, in which <c>{id}</c> and <c>{tenant}</c> are replaced.
-/// The empty alias is for streams without aggregate.</param>
+/// <param name="Streams">The alias of each aggregate, and the name of its streams, in which <c>{id}</c>, <c>{scope}</c> and
+/// <c>{tenant}</c> are replaced. The empty alias is for streams without aggregate.</param>
 internal sealed record ImportMap(IReadOnlyDictionary<string, string> Events, IReadOnlyDictionary<string, string> Streams)
 {
     private const string Id = "{id}";
     private const string Tenant = "{tenant}";
+    private const string Scope = "{scope}";
 
     private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, ReadCommentHandling = JsonCommentHandling.Skip,
         AllowTrailingCommas = true, AllowDuplicateProperties = false,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
+        RespectRequiredConstructorParameters = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     };
 
-    /// <summary>A first map of a store, in which everything keeps its name.</summary>
+    /// <summary>Names in the bodies of events, and their names in the book; see <see cref="MemberNames"/>.</summary>
+    public IReadOnlyDictionary<string, string?>? Members { get; init; }
+
+    /// <summary>What happens to the snake-case names that <see cref="Members"/> does not decide.</summary>
+    public string? OtherMembers { get; init; }
+
+    /// <summary>Tenants of Marten whose scopes have other names.</summary>
+    public IReadOnlyDictionary<string, string?>? Tenants { get; init; }
+
+    private MemberNames MemberNames => field ??= new(Members ?? new Dictionary<string, string?>(), OtherMembers);
+
+    private TenantNames TenantNames => field ??= new(Tenants ?? new Dictionary<string, string?>());
+
+    /// <summary>A first map of a store. Event types keep their names, and categories are spelled as Daybook derives them.</summary>
     public static async Task<ImportMap> OfAsync(MartenStore store)
     {
-        var (events, streams, hasTenants) = await store.TypesAsync().ConfigureAwait(false);
+        var (events, streams) = await store.TypesAsync().ConfigureAwait(false);
+        var tenants = await store.TenantsAsync().ConfigureAwait(false);
+        var shared = await store.SharedStreamsAsync().ConfigureAwait(false);
+        var key = tenants.Count > 0 && shared.Count == 0 ? Scope + Id : Id;
         return new ImportMap(
             events.ToDictionary(e => e),
-            streams.ToDictionary(s => s, s => $"{(s.Length == 0 ? "stream" : s)}/{(hasTenants ? $"{Tenant}/" : "")}{Id}"));
+            streams.ToDictionary(s => s, s => $"{(s.Length == 0 ? "stream" : s.Replace('_', '-'))}/{key}"))
+        {
+            Members = await MemberNames.ProposeAsync(store).ConfigureAwait(false),
+            Tenants = key == Id ? null : TenantNames.Propose(tenants.Select(each => each.Tenant).Distinct()),
+        };
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is no such file.</exception>
@@ -49,10 +70,11 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string> Events, IRe
     public Task WriteAsync(string path) => File.WriteAllTextAsync(path, JsonSerializer.Serialize(this, s_json) + "\n");
 
     /// <summary>Checks that everything in a store has a name.</summary>
+    /// <returns>The tenants that have streams outside any scope.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message lists what has none.</exception>
-    public async Task CheckAsync(MartenStore store)
+    public async Task<IReadOnlyList<string>> CheckAsync(MartenStore store)
     {
-        var (events, streams, _) = await store.TypesAsync().ConfigureAwait(false);
+        var (events, streams) = await store.TypesAsync().ConfigureAwait(false);
         var missing = events.Where(e => string.IsNullOrWhiteSpace(Events.GetValueOrDefault(e))).Select(e => $"event type '{e}'")
             .Concat(streams.Where(s => string.IsNullOrWhiteSpace(Streams.GetValueOrDefault(s)))
                 .Select(s => s.Length == 0 ? "streams without aggregate ('')" : $"streams of '{s}'")).ToList();
@@ -62,8 +84,51 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string> Events, IRe
         if (Streams.FirstOrDefault(s => s.Value?.Contains(Id, StringComparison.Ordinal) == false) is { Key: not null } whole)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"In the mapping file, the streams of '{whole.Key}' are called '{whole.Value}', without {Id}, so they would be merged.");
+        if (Streams.FirstOrDefault(s => s.Value is not null && HasMisplacedScope(s.Value)) is { Key: not null } misplaced)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"In the mapping file, the streams of '{misplaced.Key}' are called '{misplaced.Value}'. {Scope} must come once, right " +
+                $"after the first '/', as in 'order/{Scope}{Id}'.");
+        var shared = await store.SharedStreamsAsync().ConfigureAwait(false);
+        if (shared.Find(each => SeparatesTenants(each.Type)) is { Id: not null } split)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Several tenants have appended to stream '{split.Id}', because the store's tenancy is not conjoined. The name " +
+                $"'{Streams[split.Type]}' would split it. Remove {Scope} and {Tenant} from that name in the mapping file.");
+        var tenants = await store.TenantsAsync().ConfigureAwait(false);
+        TenantNames.Check([.. tenants.Where(each => HasScope(each.Type)).Select(each => each.Tenant).Distinct()]);
+        await MemberNames.CheckAsync(store).ConfigureAwait(false);
+        return [.. tenants.Where(each => NameOf(new MartenStream(each.Tenant, "id", each.Type)).Tenant is null)
+            .Select(each => each.Tenant).Distinct()];
     }
 
-    public StreamId NameOf(MartenStream stream) => new(Streams[stream.Type]
-        .Replace(Tenant, stream.Tenant ?? "default", StringComparison.Ordinal).Replace(Id, stream.Id, StringComparison.Ordinal));
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid or reserved.</exception>
+    public StreamId NameOf(MartenStream stream)
+    {
+        var name = new StreamId(Streams[stream.Type].Replace(Scope, "", StringComparison.Ordinal)
+            .Replace(Tenant, stream.Tenant ?? "default", StringComparison.Ordinal).Replace(Id, stream.Id, StringComparison.Ordinal));
+        if (!HasScope(stream.Type))
+            return name;
+        var keyStart = name.Category.Length + 1;
+        if (StreamId.HasTenantMark(name.Value.AsSpan(keyStart)))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The key of '{name}' starts with '{StreamId.TenantMark}', which is reserved for scopes. In the mapping file, put other " +
+                $"text between {Scope} and {Id}.");
+        return ScopeOf(stream) is { } tenant ? new StreamId(name.Value.Insert(keyStart, $"{StreamId.TenantMark}{tenant}/")) : name;
+    }
+
+    /// <summary>The tenant whose scope <c>{scope}</c> puts a stream into; null for none.</summary>
+    public string? ScopeOf(MartenStream stream) => stream.Tenant is { } tenant && HasScope(stream.Type) ? TenantNames.NameOf(tenant) : null;
+
+    /// <inheritdoc cref="MemberNames.Rename"/>
+    public byte[] BodyOf(MartenEvent e) => MemberNames.Rename(e.Json);
+
+    private bool HasScope(string alias) => Streams.GetValueOrDefault(alias)?.Contains(Scope, StringComparison.Ordinal) == true;
+
+    private bool SeparatesTenants(string alias) => HasScope(alias) || Streams[alias].Contains(Tenant, StringComparison.Ordinal);
+
+    private static bool HasMisplacedScope(string name) => name.Split(Scope) switch
+    {
+        [_] => false,
+        [var before, _] => before.Length < 2 || before.IndexOf('/', StringComparison.Ordinal) != before.Length - 1,
+        _ => true,
+    };
 }

@@ -23,8 +23,16 @@ internal static class ImportWarnings
             await WarnAsync(output, $"The store uses event tags, which are not copied.").ConfigureAwait(false);
     }
 
-    private static string Some(IReadOnlyList<string> streams) =>
-        string.Join(", ", streams.Take(MostNamed).Select(stream => $"'{stream}'")) + (streams.Count > MostNamed ? ", and others" : "");
+    /// <summary>Warns if there are tenants whose streams the mapping file puts into no scope.</summary>
+    public static Task WriteUnscopedAsync(IReadOnlyList<string> tenants, TextWriter output) => tenants.Count == 0 ? Task.CompletedTask
+        : WarnAsync(output, $$"""
+            The mapping file puts streams of {{Plural.Of(tenants.Count, "tenant")}} ({{Some(tenants)}}) outside any scope, so ForTenant
+            will not find them. To use ForTenant, name the streams 'category/{scope}{id}' and import into a new book.
+            """);
+
+    /// <summary>The first names of a list, for a message.</summary>
+    public static string Some(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(MostNamed).Select(name => $"'{name}'")) + (names.Count > MostNamed ? ", and others" : "");
 
     private static Task WarnAsync(TextWriter output, FormattableString warning) =>
         output.WriteLineAsync($"Warning: {warning.ToString(CultureInfo.InvariantCulture).ReplaceLineEndings(" ")}");

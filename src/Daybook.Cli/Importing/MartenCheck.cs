@@ -27,9 +27,10 @@ internal sealed class MartenCheck(bool isByTenant) : IDisposable
         {
             await foreach (var e in book.ReadAsync().ConfigureAwait(false))
             {
-                There[e.Stream.Value] = (There[e.Stream.Value] ?? default).With(e);
-                if (MartenTally.SequenceOf(e.Metadata) is { } number && isOrdered(e.Stream.Value))
-                    NoteNumber(isByTenant ? e.Metadata.Tenant ?? "" : "", number);
+                var tally = (There[e.Stream.Value] ?? default).With(e);
+                There[e.Stream.Value] = tally;
+                if (MartenTally.SequenceOf(e.Metadata) is not null && isOrdered(e.Stream.Value))
+                    NoteNumber(isByTenant ? e.Metadata.Tenant ?? "" : "", tally.Place);
                 meter.Add();
             }
             return meter.Done;

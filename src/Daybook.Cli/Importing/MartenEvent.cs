@@ -10,6 +10,12 @@ namespace Daybook.Cli.Importing;
 /// <param name="Time">When it was appended.</param>
 internal sealed record MartenEvent(long Sequence, Guid Id, MartenStream Stream, long Version, string Type, byte[] Json, DateTimeOffset Time)
 {
+    /// <summary>Whether its tenant is part of its stream's identity.</summary>
+    public bool HasStreamOfTenant { get; init; }
+
+    /// <summary>The same for all events of a stream, even if several tenants have appended to it.</summary>
+    public MartenStream Identity => HasStreamOfTenant ? Stream : Stream with { Tenant = null };
+
     public string? CausationId { get; init; }
 
     public string? CorrelationId { get; init; }

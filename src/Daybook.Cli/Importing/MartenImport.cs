@@ -1,13 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Operations;
 using Daybook.Diagnostics;
 
 namespace Daybook.Cli.Importing;
 
 /// <summary>
-/// Appends the events of a Marten store to a book in the order of their numbers, and with their times.
+/// Appends the events of a Marten store to a book in the <see cref="VersionOrder"/>, and with their times.
 /// What the book has already is compared and not appended again; no other record of its progress exists.
 /// </summary>
 internal sealed class MartenImport(
@@ -78,9 +79,10 @@ internal sealed class MartenImport(
     private RecordedEvent? Take(MartenEvent e, TemporaryMap<MartenTally> there)
     {
         var stream = map.NameOf(e.Stream);
-        var copied = streams[stream.Value] ?? new CopiedStream(e.Stream, 0, default);
+        var copied = streams[stream.Value] ?? new CopiedStream(e.Identity, 0, default);
         var version = copied.Tally.Content.Events + 1;
-        var recorded = new RecordedEvent(stream, new StreamVersion(version), default, map.Events[e.Type], e.Json, MetadataOf(e));
+        var recorded = new RecordedEvent(stream, new StreamVersion(version), default, map.Events[e.Type], map.BodyOf(e),
+            MetadataOf(e, map.ScopeOf(e.Stream)));
         EventJson.Check(recorded);
         streams[stream.Value] = copied = copied.With(e, recorded);
         Streams += version == 1 ? 1 : 0;
@@ -88,11 +90,11 @@ internal sealed class MartenImport(
         if (version == found.Events && copied.Tally.Content != found)
             throw new DaybookException(ErrorCode.VersionMismatch,
                 $"the stream '{stream}' of the book has other events. Import into a new book, or with the mapping file of the first " +
-                "import.");
+                "import. If that has no \"members\", do not add any; \"otherMembers\": \"keep\" copies the bodies unchanged.");
         return version > found.Events ? recorded : null;
     }
 
-    private static EventMetadata MetadataOf(MartenEvent e)
+    private static EventMetadata MetadataOf(MartenEvent e, string? scope)
     {
         var headers = new Dictionary<string, string> { [MartenTally.Time] = e.Time.ToString("O", CultureInfo.InvariantCulture) };
         if (e.User is not null)
@@ -107,10 +109,12 @@ internal sealed class MartenImport(
         headers[MartenTally.Sequence] = e.Sequence.ToString(CultureInfo.InvariantCulture);
         if (e.IsArchived)
             headers[MartenTally.Archived] = "true";
+        if (scope is not null)
+            headers[TenantScope.Header] = scope;
         return new EventMetadata
         {
             CommandId = new CommandId(e.Id), Time = e.Time, CausationId = e.CausationId, CorrelationId = e.CorrelationId,
-            Tenant = e.Stream.Tenant, Headers = headers,
+            Tenant = scope ?? e.Stream.Tenant, Headers = headers,
         };
     }
 
@@ -128,12 +132,13 @@ internal readonly record struct CopiedStream(MartenStream Stream, long Version, 
     /// <exception cref="DaybookException">The event is of another stream, or is older than the last one.</exception>
     public CopiedStream With(MartenEvent e, RecordedEvent recorded)
     {
-        if (e.Stream != Stream)
+        if (e.Identity != Stream)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"in the book it would have the name of stream '{Stream.Id}' of '{Stream.Type}', tenant '{Stream.Tenant ?? "default"}'. " +
-                "Put {tenant} into the names of streams in the mapping file, or give each aggregate a name of its own.");
+                "In the mapping file, name the streams of tenants 'category/{scope}{id}', and give each aggregate its own category.");
         if (e.Version <= Version && e.Version != 1) // an archived stream may have been started again
-            throw new DaybookException(ErrorCode.Corrupted, $"its number is higher than that of version {Version}.");
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"it follows version {Version}, so the stream has a version twice or is only partly archived. Repair it in Marten.");
         return new CopiedStream(Stream, e.Version, Tally.With(recorded));
     }
 }

@@ -22,7 +22,9 @@ internal sealed class MartenStore : IAsyncDisposable
     private MartenStore(NpgsqlDataSource source, NpgsqlConnection connection, MartenTables tables) =>
         (_source, _connection, _tables) = (source, connection, tables);
 
-    private string IsCopied => $"e.type <> '{Tombstone}' and not {_tables.IsSkipped} and e.seq_id <= {Last}";
+    private string IsVisible => $"e.type <> '{Tombstone}' and not {_tables.IsSkipped}";
+
+    private string IsCopied => $"{IsVisible} and e.seq_id <= {Last}";
 
     /// <summary>The number of the last event to copy.</summary>
     private long Last { get; init; }
@@ -52,7 +54,7 @@ internal sealed class MartenStore : IAsyncDisposable
     }
 
     /// <summary>The aliases of all event types, and of all aggregates that have streams, with an empty one for streams without.</summary>
-    public async Task<(IReadOnlyList<string> Events, IReadOnlyList<string> Streams, bool HasTenants)> TypesAsync()
+    public async Task<(IReadOnlyList<string> Events, IReadOnlyList<string> Streams)> TypesAsync()
     {
         var events = await TextsAsync($"select distinct e.type from {_tables.Events} e where {IsCopied} order by 1").ConfigureAwait(false);
         var streams = await TextsAsync(
@@ -60,10 +62,29 @@ internal sealed class MartenStore : IAsyncDisposable
             select distinct coalesce(s.type, '') from {_tables.Streams} s
             where exists (select from {_tables.Events} e where e.stream_id = s.id and {IsCopied}) order by 1
             """).ConfigureAwait(false);
-        var tenants = await TextsAsync($"select tenant_id from {_tables.Events} where tenant_id <> '{DefaultTenant}' limit 1")
-            .ConfigureAwait(false);
-        return (events, streams, tenants.Count > 0);
+        return (events, streams);
     }
+
+    /// <summary>Each tenant but the default one, once for each alias that its streams have.</summary>
+    public Task<List<(string Tenant, string Type)>> TenantsAsync() => RowsAsync(
+        $"""
+        select distinct tenant_id, type from ({_tables.SelectStreams($"{IsCopied} and e.tenant_id <> '{DefaultTenant}'")})
+            s (tenant_id, id, type) order by 1, 2
+        """, row => (row.GetString(0), row.GetString(1)));
+
+    /// <summary>The aliases with streams that several tenants have appended to, each with the id of one such stream.</summary>
+    public async Task<List<(string Type, string Id)>> SharedStreamsAsync() => _tables.HasStreamsPerTenant ? [] : await RowsAsync(
+        $"""
+        select distinct on (type) type, id from ({_tables.SelectStreams(IsCopied)}) s (tenant_id, id, type)
+        group by type, id having count(*) > 1 order by type, id
+        """, row => (row.GetString(0), row.GetString(1))).ConfigureAwait(false);
+
+    /// <summary>The snake-case names in the bodies of events, the most frequent first.</summary>
+    /// <param name="except">Names to leave out.</param>
+    /// <param name="most">How many to return.</param>
+    /// <returns>Each name, and whether it is a member of an event that is all in lower case.</returns>
+    public Task<List<(string Name, bool IsMember)>> SnakeCaseNamesAsync(string[] except, int most) =>
+        RowsAsync(_tables.SelectNames(IsCopied), row => (row.GetString(0), row.GetBoolean(1)), MemberNames.SnakeCase, except, most);
 
     /// <summary>How many streams are archived.</summary>
     public async Task<long> ArchivedAsync()
@@ -80,7 +101,7 @@ internal sealed class MartenStore : IAsyncDisposable
     /// <summary>The streams that lack some of their events: those that Marten has compacted, or the others.</summary>
     public Task<IReadOnlyList<string>> IncompleteAsync(bool compacted) => TextsAsync(
         $"""
-        select e.stream_id::text from {_tables.Events} e where e.type <> '{Tombstone}' group by e.stream_id, e.tenant_id
+        select e.stream_id::text from {_tables.Events} e where e.type <> '{Tombstone}' group by {_tables.StreamKey}
         having {(compacted ? "" : "count(*) < max(e.version) and not")} bool_or({_tables.IsCompacted}) order by 1
         """);
 
@@ -102,13 +123,13 @@ internal sealed class MartenStore : IAsyncDisposable
         return (long)(await count.ExecuteScalarAsync().ConfigureAwait(false))!;
     }
 
-    /// <summary>Reads all events in the order of their numbers, archived ones too, but not skipped ones.</summary>
-    public async IAsyncEnumerable<MartenEvent> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    /// <summary>Reads all events in the <see cref="VersionOrder"/>, archived ones too, but not skipped ones.</summary>
+    public async IAsyncEnumerable<MartenEvent> ReadAsync()
     {
-        await using var command = new NpgsqlCommand(_tables.Select(IsCopied), _connection) { CommandTimeout = 0 };
-        await using var rows = await command.ExecuteReaderAsync(CommandBehavior.SequentialAccess, cancellationToken).ConfigureAwait(false);
-        while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
-            yield return Event(rows);
+        var overtaken = await RowsAsync(_tables.SelectOvertaken(IsVisible),
+            row => KeyValuePair.Create((Tenant(row, 0), row.GetInt64(1)), row.GetInt64(2))).ConfigureAwait(false);
+        await foreach (var e in VersionOrder.RestoreAsync(ReadByNumberAsync(), overtaken.ToDictionary()).ConfigureAwait(false))
+            yield return e;
     }
 
     /// <summary>Reads the streams that have events to copy, in no order.</summary>
@@ -141,8 +162,16 @@ internal sealed class MartenStore : IAsyncDisposable
         return row.GetInt64(0);
     }
 
+    private async IAsyncEnumerable<MartenEvent> ReadByNumberAsync()
+    {
+        await using var command = new NpgsqlCommand(_tables.Select(IsCopied), _connection) { CommandTimeout = 0 };
+        await using var rows = await command.ExecuteReaderAsync(CommandBehavior.SequentialAccess).ConfigureAwait(false);
+        while (await rows.ReadAsync().ConfigureAwait(false))
+            yield return Event(rows);
+    }
+
     // In the order of the columns, which sequential access demands.
-    private static MartenEvent Event(NpgsqlDataReader row)
+    private MartenEvent Event(NpgsqlDataReader row)
     {
         var (sequence, id) = (row.GetInt64(0), row.GetGuid(1));
         var stream = Stream(row, 2);
@@ -153,19 +182,30 @@ internal sealed class MartenStore : IAsyncDisposable
         return new MartenEvent(sequence, id, stream, version, type, row.GetFieldValue<byte[]>(8), row.GetFieldValue<DateTimeOffset>(9))
         {
             CausationId = Text(row, 10), CorrelationId = Text(row, 11), User = Text(row, 12), Headers = Text(row, 13),
-            IsArchived = row.GetBoolean(14),
+            IsArchived = row.GetBoolean(14), HasStreamOfTenant = _tables.HasStreamsPerTenant,
         };
     }
 
-    private static MartenStream Stream(NpgsqlDataReader row, int first) => new(
-        row.GetString(first) is var tenant && tenant == DefaultTenant ? null : tenant, row.GetString(first + 1), row.GetString(first + 2));
+    private static MartenStream Stream(NpgsqlDataReader row, int first) =>
+        new(Tenant(row, first), row.GetString(first + 1), row.GetString(first + 2));
+
+    private static string? Tenant(NpgsqlDataReader row, int column) =>
+        row.GetString(column) is var tenant && tenant == DefaultTenant ? null : tenant;
 
     private static string? Text(NpgsqlDataReader row, int column) =>
         row.IsDBNull(column) || row.GetString(column) is not { Length: > 0 } text ? null : text;
 
-    private async Task<IReadOnlyList<string>> TextsAsync(string sql)
+    private async Task<IReadOnlyList<string>> TextsAsync(string sql) => await RowsAsync(sql, row => row.GetString(0)).ConfigureAwait(false);
+
+    private async Task<List<T>> RowsAsync<T>(string sql, Func<NpgsqlDataReader, T> read, params object[] parameters)
     {
         await using var command = new NpgsqlCommand(sql, _connection) { CommandTimeout = 0 };
-        return await MartenTables.TextsAsync(command).ConfigureAwait(false);
+        foreach (var value in parameters)
+            command.Parameters.Add(new NpgsqlParameter { Value = value });
+        await using var rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
+        var all = new List<T>();
+        while (await rows.ReadAsync().ConfigureAwait(false))
+            all.Add(read(rows));
+        return all;
     }
 }

@@ -29,6 +29,12 @@ internal sealed class MartenTables
     /// <summary>The table of streams, qualified and quoted.</summary>
     public string Streams { get; }
 
+    /// <summary>Whether each tenant has its own streams (conjoined tenancy). Otherwise several tenants can append to one.</summary>
+    public bool HasStreamsPerTenant { get; private init; }
+
+    /// <summary>The columns that identify the stream of event <c>e</c>.</summary>
+    public string StreamKey => HasStreamsPerTenant ? "e.stream_id, e.tenant_id" : "e.stream_id";
+
     /// <summary>The condition that event <c>e</c> is marked as skipped, which hides it from aggregates and projections.</summary>
     public string IsSkipped => _columns.Contains("is_skipped") ? "coalesce(e.is_skipped, false)" : "false";
 
@@ -73,7 +79,10 @@ internal sealed class MartenTables
         // Depending on options, the same id may stand for a stream of each tenant, and for an archived one beside the one that is used.
         return new MartenTables(
             new NpgsqlCommandBuilder().QuoteIdentifier(schema), columns,
-            string.Join(" and ", key.Select(c => c == "id" ? "s.id = e.stream_id" : $"s.{c} = e.{c}")));
+            string.Join(" and ", key.Select(c => c == "id" ? "s.id = e.stream_id" : $"s.{c} = e.{c}")))
+        {
+            HasStreamsPerTenant = key.Contains("tenant_id"),
+        };
     }
 
     /// <summary>The statement that selects events in order.</summary>
@@ -90,10 +99,40 @@ internal sealed class MartenTables
         $"select distinct e.tenant_id, e.stream_id::text, coalesce(s.type, '') from {Events} e left join {Streams} s on {_sameStream} " +
         $"where {where}";
 
+    /// <summary>The tenant and number of each such event for which an earlier version has a higher number, and the highest of those.
+    /// An archived stream may have been started again, with versions of its own.</summary>
+    public string SelectOvertaken(string where) =>
+        $"""
+        select tenant_id, seq_id, highest from (
+            select e.tenant_id, e.seq_id,
+                max(e.seq_id) over (partition by {StreamKey}, e.is_archived order by e.version, e.seq_id) as highest
+            from {Events} e where {where}) e
+        where highest > seq_id
+        """;
+
+    /// <summary>
+    /// The names in such events that match <c>$1</c> and are not in <c>$2</c>, the most frequent first and at most <c>$3</c>. The second
+    /// column says whether the name is a member of an event that has no name with a capital.
+    /// </summary>
+    /// <remarks>An event whose own members have capitals was not written in snake case, so its nested names are dictionary keys or were
+    /// given explicitly. Those count only if some event of the store has a matching member.</remarks>
+    public string SelectNames(string where) =>
+        $"""
+        with bodies as not materialized (
+            select body, exists (select from jsonb_object_keys(body) name where name ~ '[A-Z]') as has_capitals
+            from (select case jsonb_typeof(e.data::jsonb) when 'object' then e.data::jsonb else jsonb_build_object('', e.data) end as body
+                from {Events} e where {where}) e)
+        select name, bool_or(body ? name and not has_capitals)
+        from bodies, jsonb_path_query(body, 'strict $.** ? (@.type() == "object")') part, jsonb_object_keys(part) name
+        where (not has_capitals or exists (select from bodies other, jsonb_object_keys(other.body) own where own ~ $1))
+            and name ~ $1 and name <> all ($2)
+        group by name order by count(*) desc, name limit $3
+        """;
+
     private string Text(string column) => _columns.Contains(column) ? $"e.{column}::text" : "null::text";
 
     /// <summary>The first column of what a command selects.</summary>
-    public static async Task<List<string>> TextsAsync(NpgsqlCommand command)
+    private static async Task<List<string>> TextsAsync(NpgsqlCommand command)
     {
         await using var rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
         var texts = new List<string>();

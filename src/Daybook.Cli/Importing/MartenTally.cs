@@ -6,7 +6,8 @@ namespace Daybook.Cli.Importing;
 /// <param name="Content">Its events, as every release has imported them.</param>
 /// <param name="History">A checksum of their times and of their numbers in Marten. It is valid only within a process.</param>
 /// <param name="IsArchived">Whether its last event is marked as archived.</param>
-internal readonly record struct MartenTally(StreamTally Content, int History, bool IsArchived)
+/// <param name="Place">The highest number of its events in Marten, which is the last one's place in the <see cref="VersionOrder"/>.</param>
+internal readonly record struct MartenTally(StreamTally Content, int History, bool IsArchived, long Place)
 {
     /// <summary>The headers that the import adds.</summary>
     public const string Time = "marten-time", User = "marten-user", Sequence = "marten-sequence", Archived = "marten-archived";
@@ -23,5 +24,6 @@ internal readonly record struct MartenTally(StreamTally Content, int History, bo
             Headers = e.Metadata.Headers?.Where(header => header.Key is not (Sequence or Archived)).ToDictionary(),
         }),
         HashCode.Combine(History, e.Metadata.Time, SequenceOf(e.Metadata)),
-        e.Metadata.Headers?.ContainsKey(Archived) == true);
+        e.Metadata.Headers?.ContainsKey(Archived) == true,
+        Math.Max(Place, SequenceOf(e.Metadata) ?? 0));
 }

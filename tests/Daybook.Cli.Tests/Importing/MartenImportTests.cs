@@ -96,7 +96,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         foreach (var tenant in new[] { "north", "south" })
             await AppendAsync(marten, tenant, new WalletOpened(tenant, s_day), new WalletChanged(1, Reason.Gift));
         Assert.Equal(1, (await ImportAsync("quick")).Code);
-        Assert.Contains("\"stream/{tenant}/{id}\"", await File.ReadAllTextAsync(_folder["map"]), StringComparison.Ordinal);
+        Assert.Contains("\"stream/{scope}{id}\"", await File.ReadAllTextAsync(_folder["map"]), StringComparison.Ordinal);
 
         await NameAsync("wallet_opened", "wallet_changed", "", "wallet/{id}");
         var mixed = await ImportAsync("quick");
@@ -107,7 +107,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         var second = await ImportAsync("quick");
 
         Assert.Equal(2, mixed.Code);
-        Assert.Contains("Put {tenant} into the names", mixed.Error, StringComparison.Ordinal);
+        Assert.Contains("name the streams of tenants 'category/{scope}{id}'", mixed.Error, StringComparison.Ordinal);
         Assert.True(first.Code == 0 && second.Code == 0, first.Error + second.Output + second.Error);
         Assert.Contains(" 1 events were copied", second.Output, StringComparison.Ordinal);
         await using var book = await OpenAsync();

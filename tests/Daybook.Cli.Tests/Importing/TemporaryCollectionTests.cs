@@ -20,7 +20,7 @@ public sealed class TemporaryCollectionTests
                 map[key] = null;
             else
                 map[key] = expected[key] = new CopiedStream(new(null, key, ""), step,
-                    new(new(step, UInt128.MaxValue - (uint)step), step, IsArchived: true));
+                    new(new(step, UInt128.MaxValue - (uint)step), step, IsArchived: true, Place: step));
         }
 
         Assert.Equal(expected.Select(each => (each.Key, each.Value)), map.InOrder());

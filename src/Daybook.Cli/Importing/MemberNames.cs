@@ -1,0 +1,107 @@
+using System.Buffers;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Daybook.Cli.Importing;
+
+/// <summary>
+/// Renames the members of event bodies, at any depth. A book ignores the case of names but not their underscores, so it would read
+/// <c>net_amount</c> as a missing <c>NetAmount</c>. The tool has no types and cannot tell members from dictionary keys, so the mapping file
+/// must decide each snake-case name.
+/// </summary>
+/// <param name="listed">Stored names, and their names in the book. Null decides nothing.</param>
+/// <param name="others">What happens to other snake-case names: <see cref="Keep"/>, <see cref="CamelCase"/>, or null to refuse.</param>
+internal sealed class MemberNames(IReadOnlyDictionary<string, string?> listed, string? others)
+{
+    /// <summary>Matches a snake-case name, both in .NET and in PostgreSQL. Characters beyond ASCII count as letters.</summary>
+    public const string SnakeCase = @"^_*([a-z]|[^\x01-\x7F])([a-z0-9]|[^\x01-\x7F])*(_+([a-z0-9]|[^\x01-\x7F])+)+$";
+
+    private const string Keep = "keep";
+    private const string CamelCase = "camelCase";
+    private const int MostProposed = 500;
+    private const int MostNamed = 10;
+
+    private static readonly Regex s_snakeCase = new(SnakeCase, RegexOptions.NonBacktracking);
+
+    private readonly bool _renames = others == CamelCase || listed.Any(name => name.Value is not null && name.Value != name.Key);
+
+    /// <summary>The most frequent snake-case names of a store. Those that may be dictionary keys get no name.</summary>
+    /// <returns>Null if it has none.</returns>
+    public static async Task<Dictionary<string, string?>?> ProposeAsync(MartenStore store) =>
+        await store.SnakeCaseNamesAsync([], MostProposed).ConfigureAwait(false) is { Count: > 0 } found
+            ? found.OrderBy(each => each.Name, StringComparer.Ordinal)
+                .ToDictionary(each => each.Name, each => each.IsMember ? ToCamelCase(each.Name) : null)
+            : null;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a snake-case name has no valid decision.</exception>
+    public async Task CheckAsync(MartenStore store)
+    {
+        if (others is not (null or Keep or CamelCase))
+            throw Bad($"In the mapping file, \"otherMembers\" is '{others}'. Use \"{Keep}\" or \"{CamelCase}\".");
+        if (listed.FirstOrDefault(name => name.Value is not null && string.IsNullOrWhiteSpace(name.Value)) is { Key: { } blank })
+            throw Bad($"In the mapping file, the member '{blank}' has an empty name. To keep it, write \"{blank}\": \"{blank}\".");
+        if (others is not null)
+            return;
+        string[] decided = [.. listed.Where(name => name.Value is not null).Select(name => name.Key)];
+        var open = await store.SnakeCaseNamesAsync(decided, MostNamed + 1).ConfigureAwait(false);
+        if (open.Count == 0)
+            return;
+        var first = open[0].Name;
+        throw Bad(
+            $"Marten's events have names in snake case: {string.Join(", ", open.Take(MostNamed).Select(each => $"'{each.Name}'"))}" +
+            $"{(open.Count > MostNamed ? ", and others" : "")}. Daybook would read such members as zero or null, so nothing was copied. " +
+            $"In the mapping file, rename each member: \"members\": {{ \"{first}\": \"{ToCamelCase(first)}\" }}. Map a dictionary key, " +
+            $"or a name that [JsonPropertyName] gives, to itself. \"otherMembers\": \"{CamelCase}\" or \"{Keep}\" decides all the rest. " +
+            $"To resume an import that an earlier release began, add only \"otherMembers\": \"{Keep}\", and give such members " +
+            "[JsonPropertyName].");
+    }
+
+    /// <summary>A body with the new names. All its other bytes stay as they are.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an object would have a name twice.</exception>
+    public byte[] Rename(byte[] json)
+    {
+        if (!_renames)
+            return json;
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = json.Length });
+        var renamed = new ArrayBufferWriter<byte>(json.Length);
+        var objects = new Stack<Dictionary<string, string>>();
+        var copied = 0;
+        while (reader.Read())
+        {
+            if (reader.TokenType == JsonTokenType.StartObject)
+                objects.Push([]);
+            else if (reader.TokenType == JsonTokenType.EndObject)
+                objects.Pop();
+            else if (reader.TokenType == JsonTokenType.PropertyName && NewName(reader.GetString()!, objects.Peek()) is { } name)
+            {
+                var start = (int)reader.TokenStartIndex + 1; // after the quote
+                renamed.Write(json.AsSpan(copied..start));
+                renamed.Write(JsonEncodedText.Encode(name).EncodedUtf8Bytes);
+                copied = start + reader.ValueSpan.Length;
+            }
+        }
+        renamed.Write(json.AsSpan(copied));
+        return renamed.WrittenSpan.ToArray();
+    }
+
+    /// <param name="stored">A name in an object.</param>
+    /// <param name="taken">The names that the object has so far, each with its stored name.</param>
+    /// <returns>Null if the name stays.</returns>
+    private string? NewName(string stored, Dictionary<string, string> taken)
+    {
+        var name = listed.GetValueOrDefault(stored) ?? (others == CamelCase && s_snakeCase.IsMatch(stored) ? ToCamelCase(stored) : stored);
+        if (!taken.TryAdd(name, stored))
+            throw Bad($"one object has both '{taken[name]}' and '{stored}', which would both be called '{name}'. Give them different " +
+                "names under \"members\" in the mapping file.");
+        return name == stored ? null : name;
+    }
+
+    private static string ToCamelCase(string name)
+    {
+        var words = name.Split('_', StringSplitOptions.RemoveEmptyEntries);
+        var throughFirstWord = name[..(name.AsSpan().IndexOfAnyExcept('_') + words[0].Length)];
+        return throughFirstWord + string.Concat(words.Skip(1).Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+    }
+
+    private static DaybookException Bad(string message) => new(ErrorCode.InvalidArgument, message);
+}
