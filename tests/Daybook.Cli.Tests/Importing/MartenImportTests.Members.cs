@@ -10,7 +10,7 @@ public sealed partial class MartenImportTests
 {
     private static readonly IncidentLogged s_logged = new(1.50m, new IncidentSite("a_b \"ü\""), new() { ["spare_wheel"] = 2 });
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Snake_case_names_are_refused_until_the_mapping_file_decides_each()
     {
         await using var marten = await StoreAsync("snake", o => o.UseSystemTextJsonForSerialization(casing: Casing.SnakeCase));
@@ -38,7 +38,7 @@ public sealed partial class MartenImportTests
         Assert.Equal(s_logged.Parts, incident.Parts);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Import_with_unchanged_bodies_resumes_as_the_refusal_says()
     {
         await using var marten = await StoreAsync("begun", o => o.UseSystemTextJsonForSerialization(casing: Casing.SnakeCase));
@@ -58,7 +58,7 @@ public sealed partial class MartenImportTests
         Assert.Contains(" 1 events were copied", await ImportsAsync("begun"), StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Dictionary_keys_need_no_decision_in_a_store_with_another_casing()
     {
         await using var marten = await StoreAsync("camel", o => o.UseSystemTextJsonForSerialization(casing: Casing.CamelCase));
@@ -72,7 +72,7 @@ public sealed partial class MartenImportTests
         Assert.Equal(s_logged.Parts, (await book.ReadAsync<SiteIncident>(id)).State!.Parts);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Proposal_is_bounded_and_has_the_frequent_names()
     {
         await using var marten = await StoreAsync("keys", o => o.UseSystemTextJsonForSerialization(casing: Casing.SnakeCase));

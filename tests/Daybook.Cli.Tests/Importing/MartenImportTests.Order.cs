@@ -8,7 +8,7 @@ namespace Daybook.Cli.Tests.Importing;
 
 public sealed partial class MartenImportTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Overlapping_rich_appends_are_copied_in_the_order_of_their_versions()
     {
         await using var marten = await StoreAsync("overlap", o => o.Events.AppendMode = EventAppendMode.Rich);
@@ -37,7 +37,7 @@ public sealed partial class MartenImportTests
         Assert.Equal([1, 2, 4, 3], await NumbersAsync(book));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Overtaken_events_follow_their_predecessors_and_later_runs_agree()
     {
         await using var marten = await StoreAsync("overtaken", o => o.Events.AppendMode = EventAppendMode.Rich);

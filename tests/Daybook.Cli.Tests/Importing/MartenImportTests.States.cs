@@ -9,7 +9,7 @@ namespace Daybook.Cli.Tests.Importing;
 
 public sealed partial class MartenImportTests
 {
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Integration]
     [InlineData("inline", ProjectionLifecycle.Inline, false)]
     [InlineData("soft", ProjectionLifecycle.Inline, true)]
     [InlineData("live", ProjectionLifecycle.Live, false)]
@@ -44,7 +44,7 @@ public sealed partial class MartenImportTests
         Assert.Contains($"Deleted '{id}' of tenant 'south': ", result.ToString(), StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Comparison_names_the_members_that_a_wrong_mapping_changes_and_lists_a_bounded_number()
     {
         await using var marten = await StoreAsync("wrong", options =>
@@ -71,7 +71,7 @@ public sealed partial class MartenImportTests
             "net_cost is 1.50 in Marten, and 0 in the book", result.Differences[0].Detail);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Comparison_with_another_class_and_other_keys_reports_streams_that_do_not_fold()
     {
         await using var marten = await StoreAsync("other", o => o.Projections.Add(new SiteIncidentProjection(), ProjectionLifecycle.Live));
@@ -98,7 +98,7 @@ public sealed partial class MartenImportTests
         Assert.Equal(4, unlocated.Differences.Count(each => each.Kind == MartenDifferenceKind.Missing));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Comparison_that_cannot_begin_throws()
     {
         await using var empty = await StoreAsync("unused", _ => { });

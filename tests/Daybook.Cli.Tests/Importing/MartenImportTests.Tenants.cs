@@ -6,7 +6,7 @@ namespace Daybook.Cli.Tests.Importing;
 
 public sealed partial class MartenImportTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Tenants_find_their_data_with_the_written_mapping_and_can_be_listed_placed_and_deleted()
     {
         await using var marten = await StoreAsync("scopes", o => o.Events.TenancyStyle = TenancyStyle.Conjoined);
@@ -29,7 +29,7 @@ public sealed partial class MartenImportTests
         Assert.Equal(["shared"], (await book.ReadAsync<SiteIncident>(id)).State!.Notes);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Tenant_with_an_invalid_name_needs_another_one()
     {
         await using var marten = await StoreAsync("names", o => o.Events.TenancyStyle = TenancyStyle.Conjoined);
@@ -55,7 +55,7 @@ public sealed partial class MartenImportTests
         Assert.Equal("acme", first.Metadata.Tenant);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Stream_that_several_tenants_have_appended_to_is_never_split()
     {
         await using var marten = await StoreAsync("common", o => o.Events.AppendMode = EventAppendMode.Rich);
@@ -76,7 +76,7 @@ public sealed partial class MartenImportTests
         Assert.Equal(["north", "south"], (await book.ReadAsync<SiteIncident>(id)).State!.Notes);
     }
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Integration]
     [InlineData("outside", "{tenant}/{id}", "north/", true)]
     [InlineData("inside", "@tenant:{tenant}/{id}", "@tenant:north/", false)]
     public async Task Mapping_without_scope_keeps_its_names_and_warns_of_tenants_outside_scopes(
