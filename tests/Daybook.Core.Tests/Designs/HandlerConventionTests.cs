@@ -139,7 +139,7 @@ public sealed class HandlerConventionTests
     [DaybookEdition(0)]
     private static class Older
     {
-        public static Decision Validate(Put c) => Decision.Reject("never");
+        public static Rejection Validate(Put c) => Decision.Reject("never");
 
         public static Added Handle(Put c, Cart cart) => new(c.Count);
     }
@@ -153,7 +153,7 @@ public sealed class HandlerConventionTests
     {
         public static Started Handle(Start c, QueuingCart? cart) => new("ann");
 
-        public static IEnumerable<object> Handle(Put c, QueuingCart cart)
+        public static List<object> Handle(Put c, QueuingCart cart)
         {
             cart.Apply(new Added(c.Count));
             return cart.Pending;

@@ -11,7 +11,7 @@ public sealed class MutableMistakeTests
     [Theory]
     [InlineData(typeof(Aliased), "'Aliased.Current' shares an object")]
     [InlineData(typeof(Indexed), "shares an object")]
-    [InlineData(typeof(Boxed), "'Boxed._all[0]' is a 'Started'")]
+    [InlineData(typeof(Boxed), "is a 'Started', but comes back as a 'JsonElement'")]
     [InlineData(typeof(Compared), "Use the default comparer")]
     public async Task State_that_does_not_read_back_gets_one_warning_and_no_snapshot(Type form, string message)
     {

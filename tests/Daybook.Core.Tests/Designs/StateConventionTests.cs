@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.States;
-using Daybook.Core.Tests.Upgrading;
 using Daybook.Memory;
 using JasperFx.Imitated;
 using static Daybook.Core.Tests.Designs.Carts;
@@ -54,9 +53,11 @@ public sealed class StateConventionTests
     [Fact]
     public async Task Stream_without_its_opening_event_starts_from_the_parameterless_constructor()
     {
-        await using var book = await Builder<Deletable>(snapshotEvery: 0).OpenAsync();
         EventData[] stored = [new("carts.added", """{"count":4}"""u8.ToArray())];
-        await book.Streams.AppendAsync(new StreamId("deletable/7"), ExpectedVersion.Any, stored, Books.NewId());
+        await using (var imported = await new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
+            .OpenAsync())
+            await imported.Streams.AppendAsync(new StreamId("deletable/7"), ExpectedVersion.Any, stored, Books.NewId());
+        await using var book = await Builder<Deletable>(snapshotEvery: 0).OpenAsync();
 
         await book.Send(new Add(7, [1]));
 
@@ -66,13 +67,13 @@ public sealed class StateConventionTests
     [Fact]
     public async Task Truncated_aggregate_keeps_its_snapshot_when_the_edition_changes_its_fold()
     {
-        var released = new ReleasedBook(builder => builder.Configure(options => options.Partitions = 1));
+        var released = new Upgrading.ReleasedBook(builder => builder.Configure(options => options.Partitions = 1));
         await using (var before = await Released<Before.Tally>().OpenAsync())
         {
             await before.Send(new Start(7));
             for (var count = 1; count <= 6; count++)
                 await before.Send(new Add(7, [count]));
-            await ReleasedBook.TruncateAsync(before);
+            await Upgrading.ReleasedBook.TruncateAsync(before);
         }
         await using var book = await Released<After.Tally>().OpenAsync();
 

@@ -12,6 +12,7 @@ namespace Daybook.Core.Model;
 /// <param name="report">Receives each finding as a sentence with its remedy.</param>
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Kept)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Kept)]
+[UnconditionalSuppressMessage("Trimming", "IL2080", Justification = Kept)]
 internal sealed class HandlerConventions(CommandBinding binding, MethodInfo handler, Action<string> report)
 {
     private const string Kept = "Generated models keep the public methods of handlers' classes, and the properties of commands.";

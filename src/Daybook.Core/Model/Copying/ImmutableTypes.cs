@@ -17,6 +17,7 @@ namespace Daybook.Core.Model;
 internal sealed class ImmutableTypes(Func<Type, bool>? isExcluded = null)
 {
     /// <summary>Values whose fields are mutable only as caches, and objects that belong to the program and not to a state.</summary>
+    [SuppressMessage("ApiDesign", "RS0030", Justification = "It starts no thread.")]
     private static readonly Type[] s_opaque =
     [
         typeof(string), typeof(Uri), typeof(BigInteger), typeof(JsonElement), typeof(Regex), typeof(Encoding), typeof(TimeZoneInfo),
