@@ -10,7 +10,8 @@ internal sealed class MartenCheck(bool isByTenant) : IDisposable
 {
     private const int MostDifferences = 10;
     private const string Headline = "stream\tevents in Marten\tevents in the book\tchecksum in Marten\tchecksum in the book";
-    private const string Remedy = "All events are copied. To correct this, stop Marten's writers and import into a new book.";
+    private const string Remedy = "All events are copied. To correct this, stop Marten's writers and import into a new book. " +
+        "A changed mapping file needs a new book too.";
 
     private readonly Dictionary<string, long> _greatest = [];
     private long _misplaced;

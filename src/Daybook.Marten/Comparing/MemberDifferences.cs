@@ -29,18 +29,35 @@ internal static class MemberDifferences
         return [.. In(marten, book, type, "").Take(MostMembers)];
     }
 
+    /// <summary>An inline projection can run before its events have versions. It then stores 0 where a live aggregation has one.</summary>
+    /// <returns>The document, with the aggregation's value in each of its own members that is 0.</returns>
+    public static string WithVersions(string document, string? aggregated)
+    {
+        if (aggregated is null || Parse(document) is not JsonObject stored || Parse(aggregated) is not JsonObject live)
+            return document;
+        foreach (var (name, value) in live.Where(member => stored[member.Key] is JsonValue own && own.TryGetValue(out long n) && n == 0))
+            stored[name] = value?.DeepClone();
+        return stored.ToJsonString();
+    }
+
     private static IEnumerable<string> In(JsonNode? marten, JsonNode? book, Type? type, string path) => (marten, book) switch
     {
         (JsonObject left, JsonObject right) => InMembers(left, right, Names(left).Union(Names(right)), type, path),
         (JsonArray left, JsonArray right) when left.Count == right.Count && !IsSet(type) => Enumerable.Range(0, left.Count)
             .SelectMany(i => In(left[i], right[i], ItemOf(type), string.Create(CultureInfo.InvariantCulture, $"{path}[{i}]"))),
         (JsonArray left, JsonArray right) when left.Count == right.Count && HaveSameItems(left, right, ItemOf(type)) => [],
-        _ when JsonNode.DeepEquals(marten, book) => [],
+        _ when JsonNode.DeepEquals(marten, book) || AreSameTime(marten, book) => [],
         _ => [$"{(path.Length == 0 ? "The state" : path)} is {Text(marten)} in Marten, and {Text(book)} in the book"],
     };
 
     private static IEnumerable<string> InMembers(JsonObject marten, JsonObject book, IEnumerable<string> names, Type? type, string path) =>
         names.SelectMany(name => In(marten[name], book[name], MemberOf(type, name), path.Length == 0 ? name : $"{path}.{name}"));
+
+    /// <summary>An inline projection sees an event's time before PostgreSQL cuts it to microseconds.</summary>
+    private static bool AreSameTime(JsonNode? marten, JsonNode? book) =>
+        marten is JsonValue left && left.TryGetValue(out DateTimeOffset one)
+        && book is JsonValue right && right.TryGetValue(out DateTimeOffset other)
+        && one.Offset == other.Offset && (one - other).Duration() < TimeSpan.FromMicroseconds(1);
 
     private static bool HaveSameItems(JsonArray marten, JsonArray book, Type? item)
     {

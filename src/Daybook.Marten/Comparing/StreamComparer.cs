@@ -27,7 +27,7 @@ internal sealed class StreamComparer<TState, TMarten>(
         }
         if (folded.Version.Value == 0)
             await AddMissingAsync(stream, $"The book has no stream '{folded.Stream}'{(stream.Tenant is null ? "" : " for the tenant")}. " +
-                "Check \"streams\" in the mapping file, and import again.", cancellationToken).ConfigureAwait(false);
+                "Check \"streams\" in the mapping file, and import into a new book.", cancellationToken).ConfigureAwait(false);
         else if (stream.IsArchived && !marten.HasDocuments)
             result.AddArchived();
         else
@@ -51,15 +51,19 @@ internal sealed class StreamComparer<TState, TMarten>(
 
     private async Task<MartenDifference?> CompareStatesAsync(SourceStream stream, TState? state, CancellationToken cancellationToken)
     {
-        var inMarten = await marten.DocumentAsync(stream, cancellationToken).ConfigureAwait(false);
+        var document = await marten.DocumentAsync(stream, cancellationToken).ConfigureAwait(false);
+        MartenDifference? found = null;
         try
         {
-            inMarten ??= await marten.AggregateAsync(stream, cancellationToken).ConfigureAwait(false);
-            return CompareJson(stream, inMarten, state is null ? null : marten.Serialize(state));
+            var inBook = state is null ? null : marten.Serialize(state);
+            if (document is not null && (found = CompareJson(stream, document, inBook)) is null)
+                return null;
+            var aggregated = await marten.AggregateAsync(stream, cancellationToken).ConfigureAwait(false);
+            return CompareJson(stream, document is null ? aggregated : MemberDifferences.WithVersions(document, aggregated), inBook);
         }
         catch (Exception error) when (error is not OperationCanceledException && !DatabaseFailure.Is(error)) // the application's code ran
         {
-            return Difference(stream, MartenDifferenceKind.NotCompared,
+            return found ?? Difference(stream, MartenDifferenceKind.NotCompared,
                 $"Marten cannot aggregate the stream or serialize a state: {error.GetBaseException().Message}");
         }
     }
@@ -68,7 +72,8 @@ internal sealed class StreamComparer<TState, TMarten>(
     {
         if (inMarten is null)
             return inBook is null ? null : Difference(stream, MartenDifferenceKind.Deleted,
-                "Marten has no such aggregate, but the book has a state. Handle the deleting event in the aggregate.");
+                $"Marten has no '{typeof(TMarten)}' for it, but the book has a state. Handle the deleting event in the aggregate. If " +
+                "Marten uses another class, pass that as the second type argument.");
         if (inBook is null)
             return Difference(stream, MartenDifferenceKind.Different, "Marten has a state, but the events create none in the book.");
         return MemberDifferences.Find(inMarten, inBook, typeof(TState), onlyCommon: typeof(TState) != typeof(TMarten)) switch

@@ -41,6 +41,47 @@ public sealed partial class SiteIncidentProjection : SingleStreamProjection<Site
     public static void Apply(IncidentNoted e, SiteIncident incident) => incident.Apply(e);
 }
 
+/// <summary>Marten's form of a class that keeps an event's time and version.</summary>
+public sealed class StampedIncident
+{
+    public Guid Id { get; set; }
+
+    public int Version { get; set; }
+
+    public DateTimeOffset NotedAt { get; set; }
+
+    public long NotedIn { get; set; }
+
+    public static StampedIncident Create(IncidentLogged e) => new();
+
+    public void Apply(JasperFx.Events.IEvent<IncidentNoted> e)
+    {
+        NotedAt = e.Timestamp;
+        NotedIn = e.Version;
+    }
+}
+
+/// <summary>The same class for the book.</summary>
+[Aggregate("stamped-incident"), DaybookEdition(1)]
+public sealed class PortedIncident
+{
+    public Guid Id { get; set; }
+
+    public int Version { get; set; }
+
+    public DateTimeOffset NotedAt { get; set; }
+
+    public long NotedIn { get; set; }
+
+    public static PortedIncident Create(IncidentLogged e) => new();
+
+    public void Apply(IncidentNoted e, EventContext context)
+    {
+        NotedAt = context.Metadata.Time;
+        NotedIn = context.Version.Value;
+    }
+}
+
 /// <summary>Another class for the book. It keeps its notes in a sorted set, and cannot fold an empty one.</summary>
 [Aggregate("case")]
 public sealed class IncidentCase

@@ -114,6 +114,6 @@ public sealed partial class MartenImportTests
     }
 
     private ValueTask<Book> OpenIncidentsAsync(PlacementRule? placement = null) => new DaybookBuilder().UseEmbedded(_folder["book"])
-        .AddAggregate<SiteIncident>().AddAggregate<IncidentCase>().AddEvent<IncidentClosed>()
+        .AddAggregate<SiteIncident>().AddAggregate<IncidentCase>().AddAggregate<PortedIncident>().AddEvent<IncidentClosed>()
         .UsePlacement(placement ?? PlacementRule.Spread).Configure(o => o.Partitions = 2).OpenAsync();
 }

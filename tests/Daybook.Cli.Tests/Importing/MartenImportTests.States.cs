@@ -99,6 +99,28 @@ public sealed partial class MartenImportTests
     }
 
     [SkippableFact(typeof(MissingToolException)), Integration]
+    public async Task Comparison_accepts_the_times_and_versions_of_inline_snapshots()
+    {
+        await using var marten = await StoreAsync("stamped", o => o.Projections.Snapshot<StampedIncident>(SnapshotLifecycle.Inline));
+        for (var i = 0; i < 5; i++)
+        {
+            await using var session = marten.LightweightSession();
+            var id = session.Events.StartStream<StampedIncident>(s_logged).Id;
+            await session.SaveChangesAsync();
+            session.Events.Append(id, new IncidentNoted("late"));
+            await session.SaveChangesAsync();
+        }
+        await ImportAsync("stamped");
+        await ImportsAsync("stamped");
+        await using var book = await OpenIncidentsAsync();
+
+        var result = await book.CompareWithMartenAsync<PortedIncident, StampedIncident>(marten);
+
+        Assert.Empty(result.Differences);
+        Assert.Equal(5, result.Streams);
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Comparison_that_cannot_begin_throws()
     {
         await using var empty = await StoreAsync("unused", _ => { });

@@ -33,10 +33,10 @@ public sealed class HandlerConventionTests
         Assert.Contains(book.Model.Warnings.Texts, text => text.Contains("Older.Validate is never called", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public async Task Command_with_a_stale_version_is_rejected()
+    [Theory, InlineData(typeof(Versioned)), InlineData(typeof(VersionedDecision))]
+    public async Task Command_with_a_stale_version_is_rejected(Type handlers)
     {
-        await using var book = await OpenAsync(typeof(Versioned));
+        await using var book = await OpenAsync(handlers);
 
         Assert.IsType<Outcome.Accepted>(await book.Send(new Edit(1, Version: 1)));
 
@@ -59,6 +59,8 @@ public sealed class HandlerConventionTests
 
     [Theory]
     [InlineData(typeof(Loading), "Wolverine would call Loading.LoadAsync")]
+    [InlineData(typeof(WithInstance), "Wolverine would call WithInstance.Validate")]
+    [InlineData(typeof(WithoutNull), "Make it nullable too")]
     [InlineData(typeof(Routed), "[WriteAggregate] has no effect")]
     [InlineData(typeof(Ambiguous), "could be 'Cart' or 'CartId'")]
     [InlineData(typeof(WithService), "IPrepare")]
@@ -147,6 +149,25 @@ public sealed class HandlerConventionTests
     private static class Versioned
     {
         public static Added Handle(Edit c, Cart cart) => new(1);
+    }
+
+    private static class VersionedDecision
+    {
+        public static Decision Handle(Edit c, Cart cart) => Decision.Emit(new Added(1));
+    }
+
+    private sealed class WithInstance(int limit)
+    {
+        public static Added Handle(Put c, Cart cart) => new(c.Count);
+
+        public string[] Validate(Cart cart) => cart.Sum > limit ? ["full"] : [];
+    }
+
+    private static class WithoutNull
+    {
+        public static string[] Validate(Cart cart) => cart.Sum > 10 ? ["full"] : [];
+
+        public static Added Handle(Put c, Cart? cart) => new(c.Count);
     }
 
     private static class Queuing

@@ -77,12 +77,35 @@ public sealed class StateConventionTests
         }
         await using var book = await Released<After.Tally>().OpenAsync();
 
+        Assert.True((await book.ReadAsync<After.Tally>(7)).State is { Id: 7, Sum: 21, Version: 7 });
         await book.Send(new Add(7, [100]));
-
-        Assert.True((await book.ReadAsync<After.Tally>(7)).State is { Sum: 121, Version: 8 });
+        Assert.True((await book.ReadAsync<After.Tally>(7)).State is { Id: 7, Sum: 121, Version: 8 });
 
         DaybookBuilder Released<TCart>()
             where TCart : class => released.Builder().AddHandlers(typeof(Handlers<TCart>));
+    }
+
+    [Fact]
+    public async Task Deleted_aggregate_is_truncated_and_stays_deleted_until_it_is_created_again()
+    {
+        var released = new Upgrading.ReleasedBook(builder =>
+            builder.AddHandlers(typeof(Handlers<Deletable>)).Configure(options => options.Partitions = 1));
+        await using (var first = await released.OpenAsync())
+        {
+            await first.Send(new Start(7));
+            await first.Send(new Add(7, [5, 0]));
+            await Upgrading.ReleasedBook.TruncateAsync(first);
+            await Upgrading.ReleasedBook.TruncateAsync(first); // this cuts the snapshot too
+        }
+        await using (var second = await released.OpenAsync())
+        {
+            Assert.True(await second.ReadAsync<Deletable>(7) is { State: null, Version.Value: 3 });
+            await second.Send(new Start(7));
+            await second.Send(new Add(7, [2]));
+        }
+        await using var book = await released.OpenAsync();
+
+        Assert.True(await book.ReadAsync<Deletable>(7) is { State.Sum: 2, Version.Value: 5 });
     }
 
     [Theory]
@@ -229,6 +252,8 @@ public sealed class StateConventionTests
     {
         public sealed class Tally : Summing
         {
+            public int Id { get; set; } = -1;
+
             public int Version { get; set; }
         }
     }
@@ -237,6 +262,8 @@ public sealed class StateConventionTests
     {
         public sealed class Tally : Summing
         {
+            public int Id { get; set; } = -1;
+
             public int Version { get; set; }
         }
     }

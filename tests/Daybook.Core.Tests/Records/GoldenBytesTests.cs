@@ -7,6 +7,14 @@ namespace Daybook.Core.Tests.Records;
 public sealed class GoldenBytesTests
 {
     [Fact]
+    public void Snapshot_of_a_deleted_state_has_its_fingerprint_and_no_bytes()
+    {
+        var stored = SnapshotRecord.Read(Convert.FromHexString("03612F62" + "05" + "FFFFFFFFFFFFFFFF" + "00000000"));
+
+        Assert.True(new StoredSnapshot(stored.Fingerprint, stored.State.ToArray()).IsDeletion);
+    }
+
+    [Fact]
     public void Entries_have_the_bytes_of_format_2() =>
         Assert.Equal(WithOneTimePerTransaction(JournalFixture.Read(FormatOne.FileOfFormatTwo)), FormatOne.Write().ToString());
 

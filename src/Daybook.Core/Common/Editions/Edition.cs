@@ -34,6 +34,9 @@ internal readonly record struct Edition(int Number)
     /// <summary>For a state: the members that its serializer ignores keep the values that its events gave them.</summary>
     public bool KeepsIgnoredMembers => Number >= 1;
 
+    /// <summary>For a state: its copies share a static instance even if its code may change it.</summary>
+    public bool SharesStaticDefaults => Number >= 1;
+
     /// <summary>For a behavior: it must declare whether it authorizes.</summary>
     public bool RequiresBehaviorRole => Number >= 1;
 

@@ -52,7 +52,8 @@ public sealed partial class ProjectionHost(
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<ProjectionStatus> Runs => StatusBy(_attached.Values, static build => build.Runs);
 
-    private List<ProjectionStatus> StatusBy(IEnumerable<AttachedPartition> partitions, Func<AttachedBuild, IEnumerable<ProjectionStatus>> of) =>
+    private List<ProjectionStatus> StatusBy(
+        IEnumerable<AttachedPartition> partitions, Func<AttachedBuild, IEnumerable<ProjectionStatus>> of) =>
     [
         .. StandIns.Statuses.Concat(partitions.SelectMany(a => a.Builds).SelectMany(of))
             .DistinctBy(s => (s.Projection, s.Partition, s.Build)) // a former owner keeps its stopped runners

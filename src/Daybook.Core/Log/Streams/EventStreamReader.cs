@@ -66,9 +66,13 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         try
         {
             var (refolded, _) = await FoldFromAsync(null, 0).ConfigureAwait(false);
-            if (!isTrusted && usesSnapshots && version == view.Version)
+            if (!isTrusted && !stored.IsDeletion && usesSnapshots && version == view.Version)
                 Outdated?.Refolded(stream, view, model, stored.Fingerprint);
             return refolded;
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Truncated && stored.IsDeletion)
+        {
+            return (await FoldFromAsync(null, view.SnapshotVersion).ConfigureAwait(false)).State;
         }
         // An earlier release served this aggregate from its snapshot, so events before it that no longer fold must not break it now.
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated
@@ -76,6 +80,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         {
             var only = ReadFaithful(stream, model, stored, watch)
                 ?? throw (e.Code is ErrorCode.Truncated ? Unreadable(stream, view, model, stored.Fingerprint, e) : e);
+            only = model.Stamped(only, new StreamId(stream), view.SnapshotVersion);
             var (continued, _) = await FoldFromAsync(only, view.SnapshotVersion).ConfigureAwait(false);
             if (!isTrusted)
                 Outdated?.Kept(stream, model, stored.Fingerprint, e);
@@ -110,7 +115,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     public async ValueTask<DaybookException?> WhyUnreadableAsync(
         string stream, StreamView view, AggregateModel model, CancellationToken cancellationToken)
     {
-        if (await SnapshotAsync(view, view.Version, cancellationToken).ConfigureAwait(false) is not { } snapshot
+        if (await SnapshotAsync(view, view.Version, cancellationToken).ConfigureAwait(false) is not { IsDeletion: false } snapshot
             || model.FoldOf(snapshot.Fingerprint) is not null || ReadFaithful(stream, model, snapshot, null) is not null)
             return null;
         try

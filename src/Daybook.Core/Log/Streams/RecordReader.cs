@@ -180,4 +180,10 @@ internal sealed class RecordReader(JournalReader journal)
 /// <summary>A snapshot as it is stored.</summary>
 /// <param name="Fingerprint">The shape of the state that was written, and the fold that made it.</param>
 /// <param name="State">The state's stored form.</param>
-internal readonly record struct StoredSnapshot(long Fingerprint, ReadOnlyMemory<byte> State);
+internal readonly record struct StoredSnapshot(long Fingerprint, ReadOnlyMemory<byte> State)
+{
+    /// <summary>With no bytes, it says that <c>ShouldDelete</c> had ended the state. It is written from level 0.6.0 on.</summary>
+    public const long DeletionFingerprint = -1;
+
+    public bool IsDeletion => Fingerprint == DeletionFingerprint && State.IsEmpty;
+}

@@ -207,6 +207,11 @@ internal sealed class AggregateModel
         return false;
     }
 
+    /// <summary>Gives its key and version to a state that was just read from the snapshot of another fold.</summary>
+    public object Stamped(object kept, StreamId stream, long version) => Edition.FollowsConventions
+        ? Form.Keep(Stamp(Form.OpenToFold(kept, isPrivate: true)!, new(stream, new StreamVersion(version), null!), isNew: true))!
+        : kept;
+
     /// <summary>Passes an event that no method takes.</summary>
     public void Skip(ref object? kept, in EventContext context, bool isPrivate)
     {

@@ -33,6 +33,10 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
 
     private string Name => $"{_declarer.Name}.Handle({binding.CommandType.Name})";
 
+    /// <summary>Wolverine's attributes on the handler, its parameters and its class.</summary>
+    private IEnumerable<CustomAttributeData> Marks => ForeignMarks.In(handler.GetParameters().SelectMany(each => each.CustomAttributes)
+        .Concat(handler.CustomAttributes).Concat(_declarer.CustomAttributes));
+
     /// <summary>The method of a handler that a generated model has registered; null if it is not found.</summary>
     public static MethodInfo? Find(CommandBinding binding, Type declarer) => HandlersOf(declarer)
         .Where(method => method.GetParameters()[0].ParameterType == binding.CommandType)
@@ -45,8 +49,7 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
         CheckMarks();
         foreach (var parameter in handler.GetParameters().Skip(1).Where(IsKeyedByName))
             CheckKey(parameter);
-        if (binding.ReturnsEvents)
-            AddVersionCheck();
+        AddVersionCheck();
     }
 
     private static IEnumerable<MethodInfo> HandlersOf(Type declarer) =>
@@ -59,7 +62,9 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
     {
         var validation = Validations.IsValidation(method) ? Validations.Bind(method, handler) : null;
         var name = $"{_declarer.Name}.{method.Name}";
-        if (validation is not null && binding.Edition.FollowsConventions)
+        if (validation is not null && binding.Edition.FollowsConventions && Validations.MayGetNull(method, handler) is { } parameter)
+            report($"The parameter '{parameter.Name}' of {name} is not nullable, but that of {Name} is. Make it nullable too.");
+        else if (validation is not null && binding.Edition.FollowsConventions)
             binding.Validations = [.. binding.Validations, validation];
         else if (validation is not null && !IsCalled(method))
             report($"{name} is never called. Call it from the handler, or set {Edition.Setting}.");
@@ -77,16 +82,16 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
             return true;
         var isOfAnother = HandlersOf(_declarer).Any(other => taken.Contains(other.GetParameters()[0].ParameterType)
             || (Validations.IsValidation(method) && Validations.Bind(method, other) is not null));
-        return method.IsStatic && !isOfAnother && (binding.ReturnsEvents || binding.Aggregates.Any(each => taken.Contains(each.StateType)));
+        var isOfValue = !method.IsStatic
+            && (_declarer == binding.CommandType || binding.Aggregates.Any(each => each.StateType == _declarer));
+        return !isOfValue && !isOfAnother && (binding.ReturnsEvents || binding.Aggregates.Any(each => taken.Contains(each.StateType)));
     }
 
     private bool IsCalled(MethodInfo method) => TypeReflection.IsSupported && CodeReader.MembersOf(handler).Contains(method);
 
     private void CheckMarks()
     {
-        var marks = handler.GetParameters().SelectMany(parameter => parameter.CustomAttributes)
-            .Concat(handler.CustomAttributes).Concat(_declarer.CustomAttributes);
-        foreach (var mark in ForeignMarks.In(marks))
+        foreach (var mark in Marks)
         {
             var hasArguments = mark.NamedArguments.Count > 0 || mark.ConstructorArguments.Any(argument => argument.Value is not null);
             if (hasArguments || !s_harmless.Contains(ForeignMarks.NameOf(mark)))
@@ -111,7 +116,7 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
                 $"Choose one with [KeyedBy]. Without an edition, it is '{chosen}'.");
     }
 
-    /// <summary>A handler that returns events cannot reject its command, so Wolverine compares the versions for it.</summary>
+    /// <summary>Wolverine compares the versions for a handler. Any other handler may mean something else by the name.</summary>
     private void AddVersionCheck()
     {
         if (PropertyOf("Version") is not { } expected || binding.KeyProperties.Contains(expected.Name))
@@ -122,9 +127,9 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
             return;
         if (binding.Edition.FollowsConventions && AggregateOf(first)!.Conventions.Version is { } actual)
             binding.Validations = [Validations.OfVersion(expected, first.Position - 1, actual), .. binding.Validations];
-        else
+        else if (binding.ReturnsEvents || Marks.Any())
             report($"{binding.CommandType.Name}.Version is not compared with the version of the stream. If it should be, use the " +
-                $"edition and give {first.ParameterType.Name} a property Version. Otherwise rename it, or return a Decision from {Name}.");
+                $"edition and give {first.ParameterType.Name} a property Version. Otherwise rename it.");
     }
 
     private AggregateModel? AggregateOf(ParameterInfo parameter) =>

@@ -39,6 +39,18 @@ internal static class Validations
             null));
     }
 
+    /// <summary>A parameter of a bound method that is declared as not null, although the handler's is nullable; null if none is.</summary>
+    public static ParameterInfo? MayGetNull(MethodInfo method, MethodInfo handler)
+    {
+        if (!TypeReflection.IsSupported)
+            return null;
+        var nullability = new NullabilityInfoContext();
+        var given = handler.GetParameters();
+        return Array.Find(method.GetParameters(), parameter => SourceOf(parameter, given) is >= 0 and { } source
+            && nullability.Create(parameter).WriteState == NullabilityState.NotNull
+            && nullability.Create(given[source + 1]).WriteState == NullabilityState.Nullable);
+    }
+
     /// <summary>Rejects a command whose expected version is not that of a state.</summary>
     public static Validation OfVersion(PropertyInfo expected, int argument, VersionMember actual) => (command, arguments, _) =>
     {

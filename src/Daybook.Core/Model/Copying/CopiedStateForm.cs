@@ -29,10 +29,9 @@ internal sealed class CopiedStateForm : StateForm
     public CopiedStateForm(Type type, IEventSerializer serializer, IgnoredMembers? ignored, Action<string> report)
         : base(type, serializer)
     {
-        Func<FieldInfo, bool> isReset = ignored is null ? static _ => false : ignored.IsIgnored;
-        var parts = DeclaredParts.Of(type, isReset);
+        var parts = DeclaredParts.Of(type, field => ignored?.IsIgnored(field) == true);
         _copier = new(type);
-        _comparison = new(type, isReset);
+        _comparison = new(type, field => ignored?.IsReset(field) == true);
         _statics = StaticRestorer.Of(type, parts);
         _ignored = ignored;
         _alwaysReadsBack = (serializer as JsonEventSerializer)?.Options.ContractOf(type) is { } contract && HasOnlyPlainValues(contract);

@@ -39,6 +39,9 @@ internal sealed class IgnoredMembers
 
     public bool IsIgnored(FieldInfo field) => !KnownTypes.IsOfFramework(field.DeclaringType!) && _isIgnored(field);
 
+    /// <summary>False for an ignored member that is a view of another one, and so keeps its value. A fold must have run before.</summary>
+    public bool IsReset(FieldInfo field) => IsIgnored(field) && !_constructions.Values.Any(how => how?.Restored?.Contains(field) == true);
+
     /// <summary>Resets a state that nothing else refers to. Its parts may be shared, so they are reset in a copy.</summary>
     public object Reset(object state, StateCopier copier)
     {

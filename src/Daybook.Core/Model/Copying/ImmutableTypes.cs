@@ -4,6 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Numerics;
 using System.Reflection;
+using System.Runtime.ConstrainedExecution;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -17,11 +18,11 @@ namespace Daybook.Core.Model;
 internal sealed class ImmutableTypes(Func<Type, bool>? isExcluded = null)
 {
     /// <summary>Values whose fields are mutable only as caches, and objects that belong to the program and not to a state.</summary>
-    [SuppressMessage("ApiDesign", "RS0030", Justification = "It starts no thread.")]
     private static readonly Type[] s_opaque =
     [
         typeof(string), typeof(Uri), typeof(BigInteger), typeof(JsonElement), typeof(Regex), typeof(Encoding), typeof(TimeZoneInfo),
-        typeof(IPAddress), typeof(ICustomAttributeProvider), typeof(Thread), typeof(TimeProvider), typeof(JsonSerializerOptions),
+        typeof(IPAddress), typeof(ICustomAttributeProvider), typeof(CriticalFinalizerObject), typeof(TimeProvider),
+        typeof(JsonSerializerOptions),
     ];
 
     private readonly ConcurrentDictionary<Type, bool> _shared = new();

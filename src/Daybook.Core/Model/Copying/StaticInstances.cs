@@ -26,15 +26,18 @@ internal sealed class StaticInstances(Type type, FieldInfo[] sources)
     public IEnumerable<object> All => sources.SelectMany(ValuesOf).Where(value => value.GetType() == type);
 
     /// <returns>Null if no static field can hold an object of the type.</returns>
-    public static StaticInstances? Of(Type type, Type state)
+    public static StaticInstances? Of(Type type, Type state) =>
+        SourcesOf(type, state) is [_, ..] sources && !StaticTemplates.IsTemplate(type, sources, state) ? new(type, sources) : null;
+
+    /// <summary>The static fields that can hold an object of a type.</summary>
+    public static FieldInfo[] SourcesOf(Type type, Type state)
     {
         if (!type.IsClass || type.IsArray || type.ContainsGenericParameters || CodeOrigin.HasGeneratedName(type))
-            return null;
+            return [];
         var own = StoredMembers.Hierarchy(type).SelectMany(each => each.GetFields(Static));
-        FieldInfo[] sources = KnownTypes.IsOfFramework(type)
+        return KnownTypes.IsOfFramework(type)
             ? [.. own.Where(field => field.IsInitOnly && field.FieldType == type)]
             : [.. own.Where(field => CanHold(field, type)).Union(ConstantsOf(type, state))];
-        return sources is [] ? null : new(type, sources);
     }
 
     public bool Contains(object value)

@@ -18,7 +18,7 @@ internal sealed class StaticRestorer
         _statics = statics;
         _comparison = new(state, StoredMembers.IsLeftOutOnPurpose);
         _all = new(state, statics.ContainsKey) { Replace = Find };
-        _certain = new(state, statics.ContainsKey) { Replace = part => IsCertain(part.GetType()) ? Find(part) : null };
+        _certain = new(state, statics.ContainsKey) { Replace = part => _immutable.IsShared(part.GetType()) ? Find(part) : null };
     }
 
     /// <returns>Null if no part of the state can be a static instance that is compared by reference.</returns>
@@ -39,8 +39,6 @@ internal sealed class StaticRestorer
     /// instance, which the next event would then change.</param>
     public object Restore(object read, bool isVerified) =>
         (_immutable.IsShared(read.GetType()) ? Find(read) : null) ?? (isVerified ? _all : _certain).Copy(read);
-
-    private bool IsCertain(Type type) => _immutable.IsShared(type) || type.GetConstructors() is [];
 
     private object? Find(object part) =>
         _statics.GetValueOrDefault(part.GetType())?.All.FirstOrDefault(instance => _comparison.HaveEqualContents(instance, part));

@@ -66,6 +66,8 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
         var why = _unstored.GetValueOrDefault(type);
         if (!TypeReflection.IsSupported)
             return new SerializedStateForm(type, own, isPlainClass) { WhyUnstored = why };
+        foreach (var finding in StaticTemplates.Findings(type))
+            warnings.Add(finding);
         return new CopiedStateForm(type, own, why is null ? ResetMembersOf(aggregate, own) : null, warnings.ReportLater)
         {
             WhyUnstored = why,

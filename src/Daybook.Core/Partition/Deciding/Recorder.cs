@@ -141,11 +141,11 @@ internal sealed class Recorder(PartitionContext context)
         }
     }
 
-    /// <summary>Writes the state of a stream in use. An optional snapshot is dropped if it is too large for the events since the last
-    /// one, and any snapshot whose size is outside the given bounds.</summary>
+    /// <summary>Writes the state of a stream in use, or its deletion. An optional snapshot is dropped if it is too large for the events
+    /// since the last one, and any snapshot whose size is outside the given bounds.</summary>
     /// <returns>Its size in bytes.</returns>
     public int Snapshot(
-        StreamHead head, AggregateModel model, object state, bool isOptional = false, int leastBytes = 0, int mostBytes = Unlimited)
+        StreamHead head, AggregateModel model, object? state, bool isOptional = false, int leastBytes = 0, int mostBytes = Unlimited)
     {
         if (model.Dependency is { } dependency)
             throw new DaybookException(ErrorCode.InvalidArgument, $"'{model.StateType}' {dependency.WhyNoSnapshot}");
@@ -153,8 +153,10 @@ internal sealed class Recorder(PartitionContext context)
         context.Watch.Enter(null);
         try
         {
-            var place = SnapshotRecord.Begin(record.Encoder, head.Name, head.Version, model.Fingerprint);
-            model.Form.Write(state, record.Encoder);
+            var fingerprint = state is null ? StoredSnapshot.DeletionFingerprint : model.Fingerprint;
+            var place = SnapshotRecord.Begin(record.Encoder, head.Name, head.Version, fingerprint);
+            if (state is not null)
+                model.Form.Write(state, record.Encoder);
             SnapshotRecord.End(record.Encoder, place);
         }
         catch (Exception e) when (e is not DaybookException)

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -106,8 +107,10 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
             return Load(request, head, request.Model);
         try
         {
-            if (state is null)
+            if (state is null && request.Model.Conventions.Deletions is null)
                 throw new DaybookException(ErrorCode.InvalidArgument, "its events make no state");
+            if (state is null && context.Batches.Level < BookLevels.V06)
+                throw new DaybookException(ErrorCode.InvalidArgument, "its state is deleted. Finalize the upgrade to 0.6.0 first");
             context.Cache.Warm(head);
             recorder.Snapshot(head, request.Model, state);
             context.Outbox.ReplyWhenDurable(request, head.Snapshot);

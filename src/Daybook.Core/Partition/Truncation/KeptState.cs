@@ -15,18 +15,19 @@ internal static class KeptState
     /// <exception cref="DaybookException">The state cannot be written, or not be read back. Its events are needed then.</exception>
     public static async Task KeepAsync(PartitionOwner owner, StreamId stream, AggregateModel model, Location snapshot)
     {
-        if (!snapshot.IsNone && await IsReadableAsync(owner, model, snapshot).ConfigureAwait(false))
+        if (!snapshot.IsNone && IsReadable(model, await ReadAsync(owner, snapshot).ConfigureAwait(false)))
             return;
         var request = new SnapshotRequest(stream, model);
         owner.Post(request);
-        if (!await IsReadableAsync(owner, model, await request.Task.ConfigureAwait(false)).ConfigureAwait(false))
+        var written = await ReadAsync(owner, await request.Task.ConfigureAwait(false)).ConfigureAwait(false);
+        if (!written.IsDeletion && !IsReadable(model, written))
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"The snapshot of stream '{stream}' cannot be read back, so its events cannot be deleted.");
     }
 
-    private static async ValueTask<bool> IsReadableAsync(PartitionOwner owner, AggregateModel model, Location snapshot)
-    {
-        var found = await new RecordReader(owner.Journal.Reader).ReadSnapshotAsync(snapshot, CancellationToken.None).ConfigureAwait(false);
-        return model.Trusts(found.Fingerprint) && model.Form.IsFaithful(found.State);
-    }
+    private static ValueTask<StoredSnapshot> ReadAsync(PartitionOwner owner, Location snapshot) =>
+        new RecordReader(owner.Journal.Reader).ReadSnapshotAsync(snapshot, CancellationToken.None);
+
+    private static bool IsReadable(AggregateModel model, StoredSnapshot snapshot) =>
+        model.Trusts(snapshot.Fingerprint) && model.Form.IsFaithful(snapshot.State);
 }

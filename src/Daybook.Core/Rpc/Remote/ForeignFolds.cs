@@ -53,7 +53,7 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated)
         {
             return model.CanReplaceEvents(sent.Bytes, sent.Fingerprint)
-                ? model.Form.ReadKept(sent.Bytes, isVerified: false)
+                ? model.Stamped(model.Form.ReadKept(sent.Bytes, isVerified: false), stream, version)
                 : throw new DaybookException(ErrorCode.Truncated,
                     $"The owner of stream '{stream}' has another shape of '{model.StateType}', and the state cannot be folded here " +
                     "because its first events were deleted. Give the type the same members in all processes.", e);

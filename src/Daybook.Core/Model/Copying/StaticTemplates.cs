@@ -1,0 +1,47 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Reflection.Emit;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// Finds a static default, such as <c>Limits.Default</c>, that a state starts from and then changes. 0.5.0 gave each state a copy of it.
+/// Without the edition that stays so, because sharing it would let one aggregate change all others.
+/// </summary>
+[RequiresUnreferencedCode(TypeReflection.Needed)]
+[RequiresDynamicCode(TypeReflection.Needed)]
+internal static class StaticTemplates
+{
+    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance
+        | BindingFlags.DeclaredOnly;
+
+    /// <summary>Whether a class has one static instance, and a method of the state may change an object of that class.</summary>
+    public static bool IsTemplate(Type type, FieldInfo[] sources, Type state)
+    {
+        var isSingle = sources is [var only] && only.FieldType == type;
+        if (!isSingle || type == state || Edition.Of(state).SharesStaticDefaults || KnownTypes.IsOfFramework(type))
+            return false;
+        var immutable = new ImmutableTypes();
+        return !immutable.IsShared(type) && StoredMembers.Hierarchy(state).Where(each => !KnownTypes.IsOfFramework(each))
+            .SelectMany(each => each.GetMethods(Declared)).Any(method => MayChange(method, type, immutable));
+    }
+
+    /// <summary>A warning for each template among the parts of a state.</summary>
+    public static IEnumerable<string> Findings(Type state) =>
+        from part in DeclaredParts.Of(state, static _ => false)
+        let sources = StaticInstances.SourcesOf(part, state)
+        where IsTemplate(part, sources, state)
+        select $"'{state}' may change {sources[0].DeclaringType!.Name}.{StoredMembers.NameOf(sources[0])}, so it gets a copy, which is " +
+            $"not the same object. The edition shares that instance. Start from a new {part.Name}, or make that class immutable.";
+
+    private static bool MayChange(MethodInfo method, Type type, ImmutableTypes immutable) => CodeReader.Read(method).Any(instruction =>
+        CodeReader.OpCodeOf(instruction) is { OperandType: OperandType.InlineField or OperandType.InlineMethod } code
+        && CodeReader.TryResolve(method, instruction) is { DeclaringType: { } owner } member
+        && owner.IsAssignableFrom(type) && !KnownTypes.IsOfFramework(owner)
+        && member switch
+        {
+            FieldInfo { IsStatic: false } field => code != OpCodes.Ldfld || !immutable.NeedsNoCopy(field.FieldType),
+            MethodInfo { IsStatic: false } called => called.ReturnType == typeof(void) || !immutable.NeedsNoCopy(called.ReturnType),
+            _ => false,
+        });
+}
