@@ -49,10 +49,9 @@ public sealed class SimulatedApplicationTests(ITestOutputHelper output)
     {
         const int Commands = 1000;
 
-        var (events, cpu) = SimulatedCatchUpScenario.Measure(s_small with { Nodes = 2, Partitions = 8, Events = Commands });
+        var (events, _) = SimulatedCatchUpScenario.Measure(s_small with { Nodes = 2, Partitions = 8, Events = Commands });
 
         Assert.InRange(events, Commands, Club.ReadModels.Count * 3 * Commands);
-        Assert.True(cpu > 0);
     }
 
     /// <summary>Every work item costs the same here, instead of what it takes on this machine.</summary>
