@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Common;
+using Daybook.Diagnostics;
 using Daybook.Projections;
 
 namespace Daybook.Messaging;
@@ -59,7 +61,8 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         claim.IsSpent = true;
         try
         {
-            await claim.Publisher.PublishAsync(messages, cancellationToken).ConfigureAwait(false);
+            await BookTelemetry.Publish(_name, batch.Partition, messages.Select(message => message.Recorded), cancellationToken)
+                .RunAsync(_ => claim.Publisher.PublishAsync(messages, cancellationToken)).ConfigureAwait(false);
         }
         catch (MessageRefusedException refused)
         {

@@ -102,7 +102,8 @@ public static class MessageHeaders
         Add(Causation, metadata.CausationId);
         Add(Correlation, metadata.CorrelationId);
         Add(Tenant, metadata.Tenant);
-        Add(TraceParent, metadata.TraceParent);
+        if (!others.Keys.Contains(TraceParent, StringComparer.OrdinalIgnoreCase)) // receivers ignore a context that appears twice
+            Add(TraceParent, metadata.TraceParent);
         foreach (var (name, value) in others)
         {
             if (name.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase) || name.Length == 0

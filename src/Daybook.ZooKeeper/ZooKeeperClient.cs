@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Daybook.ZooKeeper.Connecting;
 using Daybook.ZooKeeper.Sessions;
@@ -163,7 +164,12 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
                 $"{request.Operation} of '{request.Path}' has {request.Body.Length + 8} bytes; the limit is {_options.MaxFrameBytes} " +
                 "(option MaxFrameBytes).",
                 request.Path);
-        using var activity = ZooKeeperTelemetry.Start(request.Operation, request.Path);
+        return await ZooKeeperTelemetry.Request(request.Operation, request.Path, cancellationToken)
+            .RunAsync(span => ExchangeAsync(request, span, cancellationToken)).ConfigureAwait(false);
+    }
+
+    private async ValueTask<T> ExchangeAsync<T>(Request<T> request, SafeActivity? span, CancellationToken cancellationToken)
+    {
         _session.Requests.Add(request);
         try
         {
@@ -175,7 +181,7 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
         }
         catch (ZooKeeperException e)
         {
-            activity?.Details?.SetStatus(System.Diagnostics.ActivityStatusCode.Error, e.Error.ToString());
+            span?.Fail(e.Error);
             throw;
         }
     }

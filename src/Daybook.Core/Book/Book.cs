@@ -283,6 +283,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     ClosedTenants IReactingBook.Tenants => _client.Models.Tenants;
 
+    bool IReactingBook.MayTrace() => _client.MayTrace();
+
     IDaybook IReactingBook.In(TenantScope scope) => new TenantBook(this, this, scope);
 
     StreamId IReactingBook.OwnStreamIn(PartitionId partition) => _engine.Router.Map.OwnStreamOf(partition);

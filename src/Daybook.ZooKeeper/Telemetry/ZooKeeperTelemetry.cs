@@ -13,15 +13,13 @@ internal static class ZooKeeperTelemetry
 
     private static readonly SafeActivitySource s_activities = new(Name);
 
-    /// <summary>Begins the trace of a request; null when nobody listens. A failed one ends with the error's name as its status.</summary>
-    public static SafeActivity? Start(OpCode operation, string? path)
-    {
-        if (!s_activities.HasListeners())
-            return null;
-        var activity = s_activities.StartActivity($"zookeeper {operation}", ActivityKind.Client);
-        activity?.Details?.SetTag("zookeeper.path", path);
-        return activity;
-    }
+    /// <summary>The span of a request; null when nobody listens.</summary>
+    public static SpanPlan? Request(OpCode operation, string? path, CancellationToken cancellationToken) => s_activities.HasListeners()
+        ? new(s_activities, $"zookeeper {operation}", ActivityKind.Client)
+        {
+            Tags = [new("zookeeper.path", path)], Stopping = cancellationToken,
+        }
+        : null;
 
     /// <summary>From handing a request over to its reply, in seconds.</summary>
     public static SafeInstrument<double> RequestDuration { get; } = s_meter.CreateHistogram<double>(

@@ -44,14 +44,15 @@ public sealed class ThrowingObserverTests(SharedPostgres postgres)
     }
 
     [Theory, InlineData("source"), InlineData("sample"), InlineData("start"), InlineData("stop")]
-    public void Listener_that_throws_leaves_the_trace_of_the_caller_current(string stage)
+    public async Task Listener_that_throws_leaves_the_trace_of_the_caller_current(string stage)
     {
         using var traces = Listen(stage, stage);
         using var caller = new Activity("caller").Start();
 
-        new SafeActivitySource(stage).StartActivity("work", ActivityKind.Internal)?.Dispose();
+        var within = await new SpanPlan(new(stage), "work", ActivityKind.Internal).RunAsync(_ => ValueTask.FromResult(Activity.Current));
 
         Assert.Equal((1, caller), (_thrown, Activity.Current));
+        Assert.Same(caller, stage == "stop" ? within?.Parent : within);
     }
 
     [Fact]

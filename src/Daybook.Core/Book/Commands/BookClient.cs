@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
@@ -111,6 +112,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
             : SendPlainAsync(command, id, options, cancellationToken);
     }
 
+    /// <inheritdoc cref="CommandTelemetry.MayTrace()"/>
+    public bool MayTrace() => telemetry.MayTrace();
+
     private ValueTask<Outcome> SendTracedAsync<TCommand>(TCommand command, CommandId id, CommandOptions? options,
         CancellationToken cancellationToken)
         where TCommand : notnull =>
@@ -149,7 +153,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         if (SealedBody.Is(body.Span))
             return SendSealedAsync();
         return telemetry.IsOn
-            ? telemetry.SendAsync(name[(name.LastIndexOf('.') + 1)..], id, static send => send(), (Func<ValueTask<Outcome>>)SendPlainAsync)
+            ? telemetry.SendAsync(BookTelemetry.ShortNameOf(name), id, static send => send(), (Func<ValueTask<Outcome>>)SendPlainAsync)
             : SendPlainAsync();
 
         ValueTask<Outcome> SendPlainAsync() =>

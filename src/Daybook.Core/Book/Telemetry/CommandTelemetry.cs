@@ -13,6 +13,8 @@ internal sealed class CommandTelemetry(string? book, int tracesPerSecond)
     /// <summary>The name under which appends are measured. No type of a command can have it.</summary>
     public const string Append = "(append)";
 
+    private const string InDoubt = "in_doubt";
+
     private static readonly SafeMeter s_meter = new(BookTelemetry.Name);
 
     private static readonly SafeInstrument<double> s_commands = s_meter.CreateHistogram<double>(
@@ -27,6 +29,9 @@ internal sealed class CommandTelemetry(string? book, int tracesPerSecond)
     /// <summary>False when nobody listens.</summary>
     public bool IsOn => (s_commands.Enabled || BookTelemetry.Activities.HasListeners()) && book is not null;
 
+    /// <summary>Whether work that is about to send a command may have a span. A new trace counts toward the limit.</summary>
+    public bool MayTrace() => book is not null && MayTrace(Stopwatch.GetTimestamp());
+
     /// <summary>Sends a command, as an activity of its own if there may be one more, and measures it.</summary>
     /// <param name="command">The name of its type.</param>
     /// <param name="id">Its id.</param>
@@ -35,31 +40,29 @@ internal sealed class CommandTelemetry(string? book, int tracesPerSecond)
     public ValueTask<Outcome> SendAsync<TSent>(string command, CommandId id, Func<TSent, ValueTask<Outcome>> send, TSent sent)
     {
         var start = Stopwatch.GetTimestamp();
-        return BookTelemetry.Activities.HasListeners() && (Activity.Current is not null || _traces.Allows(start))
-            ? TraceAsync(command, id, send, sent, start)
-            : MeasureAsync(command, send(sent), start);
+        return MayTrace(start) ? TraceAsync(command, id, send, sent, start) : MeasureAsync(command, send(sent), start);
     }
 
-    private async ValueTask<Outcome> TraceAsync<TSent>(
-        string command, CommandId id, Func<TSent, ValueTask<Outcome>> send, TSent sent, long start)
-    {
-        using var activity = BookTelemetry.Activities.StartActivity($"send {command}", ActivityKind.Client);
-        var details = activity?.Details;
-        details?.AddTag("messaging.system", "daybook").AddTag("messaging.operation.type", "send").AddTag("messaging.message.id",
-            id.ToString());
-        try
+    private bool MayTrace(long now) => BookTelemetry.Activities.HasListeners() && (Activity.Current is not null || _traces.Allows(now));
+
+    private ValueTask<Outcome> TraceAsync<TSent>(
+        string command, CommandId id, Func<TSent, ValueTask<Outcome>> send, TSent sent, long start) =>
+        BookTelemetry.Send(command, id).RunAsync(async span =>
         {
-            var outcome = await MeasureAsync(command, send(sent), start).ConfigureAwait(false);
-            details?.AddTag("daybook.outcome", ResultOf(outcome));
-            return outcome;
-        }
-        catch (Exception e)
-        {
-            var failure = ResultOf(e);
-            details?.SetStatus(ActivityStatusCode.Error, e.Message).AddTag("error.type", failure).AddTag("daybook.outcome", failure);
-            throw;
-        }
-    }
+            try
+            {
+                var outcome = await MeasureAsync(command, send(sent), start).ConfigureAwait(false);
+                span?.SetTag("daybook.outcome", ResultOf(outcome));
+                if (outcome is Outcome.InDoubt)
+                    span?.Fail(InDoubt);
+                return outcome;
+            }
+            catch (Exception e)
+            {
+                span?.SetTag("daybook.outcome", ResultOf(e));
+                throw;
+            }
+        });
 
     // Apart from the activity: at full load most commands have none, and this keeps little until they are answered.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -83,7 +86,7 @@ internal sealed class CommandTelemetry(string? book, int tracesPerSecond)
         Outcome.Accepted => "accepted",
         Outcome.Rejected => "rejected",
         Outcome.Conflict => "conflict",
-        _ => "in_doubt",
+        _ => InDoubt,
     };
 
     private static string ResultOf(Exception failure) =>

@@ -1,5 +1,6 @@
 using Daybook.Core.Common;
 using Daybook.Core.Partition;
+using Daybook.Diagnostics;
 
 namespace Daybook.Projections;
 
@@ -74,9 +75,8 @@ internal sealed class PartitionBatches : FeedBatches
         if (Last.Skipped.Count > 0)
             batch = batch with { Skipped = Last.Skipped.FindAll(e => e.Position.Offset >= _applied && e.Position.Offset < next) };
         using var documents = _documents.Take(events.Count);
-        using var activity = BookTelemetry.Project(_writer.Projection, batch);
-        await ConsumerThreads.CallAsync(
-            Setup.Context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))
+        await BookTelemetry.Project(_writer.Projection, batch, stop).RunAsync(_ => ConsumerThreads.CallAsync(
+            Setup.Context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop)))
             .ConfigureAwait(false);
         _applied = next;
     }

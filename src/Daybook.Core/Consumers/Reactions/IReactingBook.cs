@@ -23,6 +23,9 @@ internal interface IReactingBook : IDaybook
 
     MemoryAccount MemoryAccount { get; }
 
+    /// <inheritdoc cref="CommandTelemetry.MayTrace()"/>
+    bool MayTrace();
+
     /// <summary>The book as the reactions to a tenant's events see it.</summary>
     IDaybook In(TenantScope scope);
 

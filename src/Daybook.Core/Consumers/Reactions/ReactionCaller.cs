@@ -1,6 +1,7 @@
 using Daybook.Core.Common;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Diagnostics;
 using Daybook.Projections;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -47,7 +48,13 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
             return;
         cancellationToken.ThrowIfCancellationRequested();
         var context = ContextOf(projected, delivery, book);
-        using var activity = BookTelemetry.React(name, projected.Recorded);
+        await BookTelemetry.React(name, projected.Recorded, delivery.Attempts, cancellationToken)
+            .RunAsync(_ => AttemptAsync(projected, delivery, context, book, cancellationToken)).ConfigureAwait(false);
+    }
+
+    private async ValueTask AttemptAsync(
+        ProjectedEvent projected, Delivery delivery, ReactionContext context, IReactingBook book, CancellationToken cancellationToken)
+    {
         using var current = CurrentReaction.Enter(context);
         try
         {

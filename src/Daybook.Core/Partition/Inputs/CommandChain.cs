@@ -12,6 +12,9 @@ internal static class CommandChain
     /// <summary>The header of the count.</summary>
     public const string Header = CustomHeaders.Chain;
 
+    /// <summary>The header of traced commands whose chain began with a timer, so that the next timer starts another trace.</summary>
+    public const string Waited = "daybook.trace-waited";
+
     /// <summary>How many commands may follow each other.</summary>
     public const int Longest = 10_000;
 
@@ -56,6 +59,8 @@ internal static class CommandChain
         var headers = new Dictionary<string, string>(StringComparer.Ordinal) { [Header] = length.ToString(CultureInfo.InvariantCulture) };
         if (due is not null)
             headers[DueHeader] = due;
+        if (metadata.Headers?.GetValueOrDefault(Waited) is { } waited)
+            headers[Waited] = waited;
         return headers;
     }
 

@@ -172,13 +172,15 @@ internal sealed partial class PartitionHost(
                 // A lease that is lost is of no more use, and its epoch of none; nor is one of the time before the book was lost.
                 if (lease is { Lost.IsCancellationRequested: true } || book.Lost.IsCancellationRequested)
                     lease = await ReleaseAsync(lease).ConfigureAwait(false);
-                using var taking = BookTelemetry.TakeOver(id);
-                var standby = Interlocked.Exchange(ref _standby, null) ?? NewStandby(book.Storage);
-                lease ??= await standby.AwaitAsync(book.AcquireLeaseAsync(id, stopping)).ConfigureAwait(false);
-                taking?.AddEvent(new("leased"));
-                ThrowIfRefused();
-                _former.Leased(lease);
-                await OwnAsync(book, lease, standby, taking, stopping).ConfigureAwait(false);
+                await BookTelemetry.TakeOver(id, stopping).RunAsync(async taking =>
+                {
+                    var standby = Interlocked.Exchange(ref _standby, null) ?? NewStandby(book.Storage);
+                    lease ??= await standby.AwaitAsync(book.AcquireLeaseAsync(id, stopping)).ConfigureAwait(false);
+                    taking?.AddEvent("leased");
+                    ThrowIfRefused();
+                    _former.Leased(lease);
+                    await OwnAsync(book, lease, standby, taking, stopping).ConfigureAwait(false);
+                }).ConfigureAwait(false);
                 retries = 0;
                 if (PartitionErrors.IsRestart(Failures.Last))
                     continue;
@@ -257,7 +259,7 @@ internal sealed partial class PartitionHost(
         (var began, IsTakingOver) = (services.Time.GetTimestamp(), true);
         var journal = await TakeOverAsync(book, lease, standby.Follower, stopping).ConfigureAwait(false);
         await using var journalEnd = journal.ConfigureAwait(false);
-        taking?.AddEvent(new("journal taken"));
+        taking?.AddEvent("journal taken");
         await CollectAsync(journal, book.Storage.Unnamed, stopping).ConfigureAwait(false);
         await CheckpointBounds.RecordAsync(journal, services.Consumers, stopping).ConfigureAwait(false);
         if (services.Arriving is { } arriving)
@@ -268,7 +270,7 @@ internal sealed partial class PartitionHost(
         using var index = new IndexWorker(id, journal, services);
         await index.PrepareAsync(state, stopping).ConfigureAwait(false);
         journal.Reader.EntryRead = null;
-        taking?.Stop(); // here, since the owner's work is no part of it
+        taking?.End(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
         var ids = _former.Replace(state, book.Lease ?? lease);
         var owner = new PartitionOwner(id, lease, journal, state, index, heads, ids, services, send, e => ended.TrySetResult(e));
@@ -295,21 +297,31 @@ internal sealed partial class PartitionHost(
         using var watching = services.Time.CreateTimer(
             _ => Watch(owner), null, services.Limits.HandlerTimeout / 4, services.Limits.HandlerTimeout / 4);
         var failure = await ended.Task.ConfigureAwait(false);
-        using var leaving = BookTelemetry.Release(id);
-        _former.Keep(state);
-        Owner = null;
-        if (stopping.IsCancellationRequested)
+        await BookTelemetry.Release(id).RunAsync(async _ =>
         {
-            if (index.IsRunning || heads.IsRunning || owner.Summaries.IsRunning) // a promotion copies the manifest next
-            {
-                await IsDoneWithinAsync(s_grace, Task.WhenAll(index.IdleAsync(), heads.IdleAsync(), owner.Summaries.IdleAsync()))
-                    .ConfigureAwait(false);
-            }
-            await CloseAsync(journal).ConfigureAwait(false);
-            if (services.Leaving is { } left)
-                await left(id).ConfigureAwait(false);
-            return;
+            _former.Keep(state);
+            Owner = null;
+            if (stopping.IsCancellationRequested)
+                await LeaveAsync(journal, owner, index, heads).ConfigureAwait(false);
+            else
+                StepDown(journal, failure);
+        }).ConfigureAwait(false);
+    }
+
+    private async ValueTask LeaveAsync(Journal journal, PartitionOwner owner, IndexWorker index, HeadWorker heads)
+    {
+        if (index.IsRunning || heads.IsRunning || owner.Summaries.IsRunning) // a promotion copies the manifest next
+        {
+            await IsDoneWithinAsync(s_grace, Task.WhenAll(index.IdleAsync(), heads.IdleAsync(), owner.Summaries.IdleAsync()))
+                .ConfigureAwait(false);
         }
+        await CloseAsync(journal).ConfigureAwait(false);
+        if (services.Leaving is { } left)
+            await left(id).ConfigureAwait(false);
+    }
+
+    private void StepDown(Journal journal, DaybookException failure)
+    {
         Failures.Last = failure;
         down(id, journal.Epoch);
         if (!PartitionErrors.IsRestart(failure))
@@ -378,19 +390,4 @@ internal sealed partial class PartitionHost(
         {
         }
     }
-
-    [LoggerMessage(1001, LogLevel.Information, "Partition {Partition} is owned here in epoch {Epoch}; next offset {Next}")]
-    private partial void LogOwned(PartitionId partition, Epoch epoch, JournalOffset next);
-
-    [LoggerMessage(1002, LogLevel.Error, "Partition {Partition} stepped down from epoch {Epoch}")]
-    private partial void LogSteppedDown(PartitionId partition, Epoch epoch, Exception failure);
-
-    [LoggerMessage(1360, LogLevel.Warning, "Unused ledgers of partition {Partition} could not be deleted: {Reason}")]
-    private partial void LogNotCollected(PartitionId partition, string reason);
-
-    [LoggerMessage(1363, LogLevel.Warning, "Partition {Partition} stops with unfinished transactions, which its next owner completes")]
-    private partial void LogUnsettled(PartitionId partition);
-
-    [LoggerMessage(1369, LogLevel.Information, "The journal of partition {Partition} could not be followed, and is tried again: {Reason}")]
-    private partial void LogNotFollowed(PartitionId partition, string reason);
 }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Common;
 using Daybook.Core.Consumers;
 using Daybook.Core.Partition;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
@@ -220,9 +221,8 @@ internal sealed class OrderedBatches : BatchSource
             batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
         if (_foldRunner is not null)
             batch = batch with { Whole = batch.Whole with { FoldRunner = _foldRunner } };
-        using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
-        await ConsumerThreads.CallAsync(
-            _context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop))
+        await BookTelemetry.Project(_writer.Projection, batch.Whole, stop).RunAsync(_ => ConsumerThreads.CallAsync(
+            _context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop)))
             .ConfigureAwait(false);
         foreach (var skipped in merged.Decoded.Skipped)
             _status.Skipped[skipped.Position.Partition.Value]++;

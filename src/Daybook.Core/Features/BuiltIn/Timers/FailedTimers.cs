@@ -1,6 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Diagnostics;
 using Daybook.Projections;
 using Daybook.Reactions;
 
@@ -28,10 +29,11 @@ internal sealed class FailedTimers : IReaction
         }
         var command = ((TimersEnded)context.Event).Failed!;
         using var cause = CommandCause.Enter(((TimersEnded)context.Event).Timers[0].At); // an attempt may be older than this event
-        // An operator's retry begins a new chain, so of its headers only the scope stays.
+        // An operator's retry begins a new chain, so of its headers only the scope and the trace stay.
         var scope = TenantScope.Of(new CommandOptions { Headers = command.Headers }).Qualify(CommandOptions.None);
-        await SendAsync(context.IsResumed ? command with { Headers = scope.Headers } : command, context.Book, cancellationToken)
-            .ConfigureAwait(false);
+        if (context.IsResumed)
+            command = command with { Headers = TimerTrace.Copy(command, scope).Headers };
+        await SendAsync(command, context.Book, mayTrace: static () => true, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Whether an error of a timer's command belongs here, and not to those that are retried.</summary>
@@ -39,7 +41,11 @@ internal sealed class FailedTimers : IReaction
 
     /// <summary>Sends the command of a timer. It returns only if the book has recorded an outcome.</summary>
     /// <returns>Null if its tenant was deleted, or if it was sent before and its type has changed since.</returns>
-    public static async ValueTask<Outcome?> SendAsync(StoredCommand command, IDaybook book, CancellationToken cancellationToken)
+    public static ValueTask<Outcome?> SendAsync(
+        StoredCommand command, IDaybook book, Func<bool> mayTrace, CancellationToken cancellationToken) =>
+        TimerTrace.Of(command, mayTrace, cancellationToken).RunAsync(_ => DecideAsync(command, book, cancellationToken));
+
+    private static async ValueTask<Outcome?> DecideAsync(StoredCommand command, IDaybook book, CancellationToken cancellationToken)
     {
         AmbientTenant.LeaveAll(); // the stored command has its scope and its recorded id
         Outcome outcome;

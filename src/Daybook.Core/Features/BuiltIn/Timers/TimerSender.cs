@@ -14,6 +14,7 @@ internal sealed class TimerSender(TimerSends sends, TimerContext context, Action
 
     private readonly Lock _lock = new();
     private readonly Queue<TimerSend> _queue = [];
+    private readonly Func<bool> _mayTrace = context.Book.MayTrace;
     private object? _starter;
     private long _movedAt;
 
@@ -64,7 +65,7 @@ internal sealed class TimerSender(TimerSends sends, TimerContext context, Action
         try
         {
             using var cause = CommandCause.Enter(send.Timer.At);
-            var outcome = await FailedTimers.SendAsync(send.Command!, context.Book, stop).ConfigureAwait(false);
+            var outcome = await FailedTimers.SendAsync(send.Command!, context.Book, _mayTrace, stop).ConfigureAwait(false);
             if (outcome is not (null or Outcome.Accepted) && context.Logger.IsEnabled(LogLevel.Information))
                 context.Logger.TimerRejected(send.Type, send.CommandId, FailedTimers.ReasonOf(outcome));
             sends.Finish(send, hasFailed: false);

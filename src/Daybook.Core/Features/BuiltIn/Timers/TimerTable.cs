@@ -73,6 +73,6 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
         if (from.Headers?.GetValueOrDefault(CandidatesHeader.Name) is { } candidates)
             options = options.With(CandidatesHeader.Name, candidates);
         return new StoredCommand(id, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, options.Tenant,
-            options.Headers);
+            TimerTrace.Store(options, from).Headers);
     }
 }

@@ -29,7 +29,8 @@ internal sealed record EndedTimer(Guid Timer, DateTimeOffset At, long Version) :
 /// <param name="CausationId">The command whose decision scheduled it.</param>
 /// <param name="CorrelationId">That of the same command.</param>
 /// <param name="Tenant">That of the same command.</param>
-/// <param name="Headers">What it is sent with beside that, and the timer's <see cref="CandidatesHeader"/>; null for nothing.</param>
+/// <param name="Headers">What it is sent with beside that, and the timer's <see cref="CandidatesHeader"/> and
+/// <see cref="TimerTrace"/>; null for nothing.</param>
 internal sealed record StoredCommand(
     Guid Id, string Type, [property: JsonConverter(typeof(CommandBodyConverter))] byte[] Body, string CausationId, string? CorrelationId,
     string? Tenant,
@@ -44,6 +45,7 @@ internal sealed record StoredCommand(
         var headers = CandidatesHeader.Remove(Headers);
         var options = new CommandOptions { CausationId = CausationId, CorrelationId = CorrelationId, Tenant = Tenant, Headers = headers };
         return book.SendAsync(
-            Type, ShapeStamp.OrFirst(Body), new CommandId(Id), TenantScope.Of(options).Qualify(options), cancellationToken);
+            Type, ShapeStamp.OrFirst(Body), new CommandId(Id), TenantScope.Of(options).Qualify(TimerTrace.ToSend(options)),
+            cancellationToken);
     }
 }

@@ -14,17 +14,14 @@ internal sealed class OutboxSender(BookClient client)
     {
         AmbientTenant.LeaveAll(); // the entry has its scope and its recorded id
         using var cause = CommandCause.Enter(entry.Cause());
-        using var trace = SafeActivity.Continue(BookTelemetry.Activities, "relay outbox", entry.TraceParent);
         try
         {
-            return await DecideAsync(entry, id, cancellationToken).ConfigureAwait(false) switch
-            {
-                Outcome.Accepted => null,
-                Outcome.InDoubt doubt => throw new InDoubtException(ErrorCode.Unavailable,
-                    $"It is not known whether command {id} took effect: {doubt.Cause}"),
-                var other => Rejected(await SealedAsync(entry, cancellationToken).ConfigureAwait(false), FailedTimers.ReasonOf(other))
-                    with { Outcome = other },
-            };
+            var outcome = await BookTelemetry.Outbox("relay", id.Value, entry.TraceParent, cancellationToken)
+                .RunAsync(async _ => Known(await DecideAsync(entry, id, cancellationToken).ConfigureAwait(false), id))
+                .ConfigureAwait(false);
+            return outcome is Outcome.Accepted ? null
+                : Rejected(await SealedAsync(entry, cancellationToken).ConfigureAwait(false), FailedTimers.ReasonOf(outcome))
+                    with { Outcome = outcome };
         }
         catch (DaybookException e) when (e.Code == ErrorCode.TenantDeleted && client.Models.Tenants.IsDeleted(entry.Scope().Tenant))
         {
@@ -38,6 +35,10 @@ internal sealed class OutboxSender(BookClient client)
                 $"The command for '{entry.Stream}' failed: {error}");
         }
     }
+
+    private static Outcome Known(Outcome outcome, CommandId id) => outcome is Outcome.InDoubt doubt
+        ? throw new InDoubtException(ErrorCode.Unavailable, $"It is not known whether command {id} took effect: {doubt.Cause}")
+        : outcome;
 
     /// <summary>The detail of a rejection may be personal, so it stays in the recorded outcome.</summary>
     private static OutboxLetter Rejected(OutboxEntry entry, string reason) =>

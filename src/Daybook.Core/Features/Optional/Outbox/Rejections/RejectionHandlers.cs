@@ -1,4 +1,6 @@
+using Daybook.Core.Common;
 using Daybook.Core.Model;
+using Daybook.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -32,7 +34,8 @@ internal sealed partial class RejectionHandlers(Func<IServiceProvider> container
             outcome = entry.Scope().Local(outcome, outcome.CommandId);
             foreach (var handler in Matching(book.Model, entry, FailedTimers.ReasonOf(outcome)))
             {
-                if (await handler(request.Command!, outcome, services, cancellationToken).ConfigureAwait(false))
+                if (await BookTelemetry.Outbox("handle rejection", entry.Id, entry.TraceParent, cancellationToken)
+                    .RunAsync(_ => handler(request.Command!, outcome, services, cancellationToken)).ConfigureAwait(false))
                     return true;
             }
         }
