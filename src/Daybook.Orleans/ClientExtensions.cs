@@ -2,6 +2,7 @@ using Daybook.Hosting;
 using Daybook.Orleans.Grains;
 using Daybook.Orleans.Journals;
 using Daybook.Orleans.Routing;
+using Daybook.Orleans.Supervision;
 using Daybook.Projections;
 using Daybook.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
@@ -47,6 +48,7 @@ public static class ClientExtensions
         services.AddSingleton(provider => NewNetwork(provider, book.Scheduler));
         services.AddSingleton<ClusterNetwork>(provider => provider.GetRequiredService<SpreadNetwork>());
         services.AddGrainService<RouteService>(); // only a silo starts it
+        ClusterClockAttribute.AddTo(services);
         OtherErrorsCodec.AddTo(services);
         HostedBook.AddTo(services, HostOf, isClient: true);
         ClientHealthCheck.AddTo(services, HostOf);

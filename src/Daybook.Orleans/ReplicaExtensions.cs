@@ -77,7 +77,7 @@ public static class ReplicaExtensions
     {
         services.AddSingleton(provider => new MemberStore(
             token => provider.GetRequiredService<IBookHost>().Node.CoordinatorAsync(token), book.Scheduler,
-            provider.GetRequiredService<TimeProvider>()));
+            ClusterClockAttribute.In(provider)));
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ReplicaCluster>(provider, book.Scheduler));
         services.AddSingleton<IMembershipTable>(NewTable);
         services.AddGrainService<PingService>();

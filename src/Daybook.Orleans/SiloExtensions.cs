@@ -97,7 +97,7 @@ public static class SiloExtensions
             if (services[i].ServiceType == typeof(ILifecycleParticipant<ISiloLifecycle>) && services[i].ImplementationFactory is { } make)
                 services[i] = ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>>(provider => new DirectoryHandover(
                     (ILifecycleParticipant<ISiloLifecycle>)make(provider), () => provider.GetRequiredService<BookSilos>().HasOthers(),
-                    provider.GetRequiredService<TimeProvider>()));
+                    ClusterClockAttribute.In(provider)));
         }
     }
 

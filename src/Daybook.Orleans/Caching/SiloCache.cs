@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Replicas;
+using Daybook.Orleans.Supervision;
 
 namespace Daybook.Orleans.Caching;
 
@@ -8,7 +9,8 @@ namespace Daybook.Orleans.Caching;
 /// Makes one cache of those of all silos: rendezvous hashing chooses the silo that caches an object of the under-store, and the others read
 /// it from there. One that does not answer is left out for some seconds; what it has cached is read from the under-store meanwhile.
 /// </summary>
-internal sealed class SiloCache(IServiceProvider services, BookSilos silos, SiloPartitions partitions, TimeProvider time) : ICachePeers
+internal sealed class SiloCache(
+    IServiceProvider services, BookSilos silos, SiloPartitions partitions, [ClusterClock] TimeProvider time) : ICachePeers
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);
 

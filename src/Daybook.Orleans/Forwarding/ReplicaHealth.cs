@@ -1,5 +1,6 @@
 using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
+using Daybook.Orleans.Supervision;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Daybook.Orleans.Forwarding;
@@ -8,7 +9,8 @@ namespace Daybook.Orleans.Forwarding;
 /// Reports a replica that lacks connections. An owner that is connected to some replica is healthy, because the problem is then with those
 /// that cannot reach it.
 /// </summary>
-internal sealed class ReplicaHealth(DatabaseRelay relay, ReplicaCluster cluster, ReplicaConnections connections, TimeProvider time)
+internal sealed class ReplicaHealth(
+    DatabaseRelay relay, ReplicaCluster cluster, ReplicaConnections connections, [ClusterClock] TimeProvider time)
     : IHealthCheck
 {
     /// <summary>A failover also causes a few hellos, so a detour is reported only once it has lasted.</summary>

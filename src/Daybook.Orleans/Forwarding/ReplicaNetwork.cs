@@ -4,6 +4,7 @@ using Daybook.Diagnostics;
 using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Routing;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -15,7 +16,7 @@ namespace Daybook.Orleans.Forwarding;
 /// </summary>
 internal sealed partial class ReplicaNetwork(
     IServiceProvider services, DatabaseRelay relay, ReplicaHealth health, IClusterMembershipService members, ILocalSiloDetails self,
-    TimeSpan patience, Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
+    TimeSpan patience, Scheduler scheduler, [ClusterClock] TimeProvider time, ILoggerFactory logging)
     : ClusterNetwork(scheduler, time, new SafeLoggerFactory(logging))
 {
     /// <summary>Longer than the pauses between an idle owner's responses.</summary>

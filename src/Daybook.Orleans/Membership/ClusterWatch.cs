@@ -9,7 +9,7 @@ namespace Daybook.Orleans.Membership;
 
 /// <summary>Tells this silo of every change of the table, and has silos declared dead whose session has ended.</summary>
 internal sealed partial class ClusterWatch(
-    ClusterNodes nodes, IClusterMembershipService members, ILocalSiloDetails self, TimeProvider time, SiloJobs jobs,
+    ClusterNodes nodes, IClusterMembershipService members, ILocalSiloDetails self, [ClusterClock] TimeProvider time, SiloJobs jobs,
     ILogger<ClusterWatch> log)
     : ILifecycleParticipant<ISiloLifecycle>
 {

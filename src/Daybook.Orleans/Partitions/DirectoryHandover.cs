@@ -9,7 +9,8 @@ namespace Daybook.Orleans.Partitions;
 /// <param name="directory">Orleans' directory.</param>
 /// <param name="isMixed">Whether an active silo lacks the book.</param>
 /// <param name="time">Measures the wait.</param>
-internal sealed class DirectoryHandover(ILifecycleParticipant<ISiloLifecycle> directory, Func<bool> isMixed, TimeProvider time)
+internal sealed class DirectoryHandover(
+    ILifecycleParticipant<ISiloLifecycle> directory, Func<bool> isMixed, [ClusterClock] TimeProvider time)
     : ILifecycleParticipant<ISiloLifecycle>, DirectoryShutdown.IWrapper
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(1);

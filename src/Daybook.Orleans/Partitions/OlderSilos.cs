@@ -1,4 +1,5 @@
 using Daybook.Diagnostics;
+using Daybook.Orleans.Supervision;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -9,8 +10,8 @@ namespace Daybook.Orleans.Partitions;
 /// Whichever joins later loses. Normally this silo's book is refused, and it does not join at all.
 /// </summary>
 internal sealed partial class OlderSilos(
-    IBookHost host, BookSilos silos, IClusterMembershipService members, IHostApplicationLifetime application, TimeProvider time,
-    ILogger<OlderSilos> log)
+    IBookHost host, BookSilos silos, IClusterMembershipService members, IHostApplicationLifetime application,
+    [ClusterClock] TimeProvider time, ILogger<OlderSilos> log)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>A silo starts even if its store is down.</summary>

@@ -12,7 +12,7 @@ namespace Daybook.Orleans.Partitions;
 /// the silo stops.</summary>
 internal sealed partial class PartitionKeeper(
     SiloPartitions partitions, IClusterMembershipService members, BookSilos book, OlderSilos older, IHostApplicationLifetime application,
-    Scheduler scheduler, TimeProvider time, SiloJobs jobs, ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
+    Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>A silo that joins is admitted and gets its share in a few rounds, which follow each other quickly.</summary>
@@ -21,8 +21,7 @@ internal sealed partial class PartitionKeeper(
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
     private readonly ILogger _log = SafeLogger.Of(log);
-    private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, scheduler.RunningClock(time));
-    private readonly TimeProvider _clock = scheduler.RunningClock(time);
+    private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, time);
     private readonly ConditionLog _damage = new(time);
     private readonly ConditionLog _mismatch = new(time);
     private MembershipVersion _version;
@@ -97,7 +96,7 @@ internal sealed partial class PartitionKeeper(
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var late = scheduler.DelayAsync(s_pause, _clock, patience.Token);
+        var late = scheduler.DelayAsync(s_pause, time, patience.Token);
         while (members.CurrentSnapshot is var known && book.Active().Contains(book.Self) && !late.IsCompleted)
             await Task.WhenAny(NextAsync(known.Version, patience.Token), late).ConfigureAwait(false);
         await scheduler.CancelAsync(patience).ConfigureAwait(false);

@@ -11,7 +11,8 @@ namespace Daybook.Orleans.Relay;
 /// Carries frames through the coordinator between the owner and the replicas that have no connection to it.
 /// A replica finds the owner by posting hellos, which only the owner collects. Below level 0.3.0 nothing is posted.
 /// </summary>
-internal sealed partial class DatabaseRelay(Scheduler scheduler, TimeProvider time, SiloJobs jobs, ILogger<DatabaseRelay> log) : IDisposable
+internal sealed partial class DatabaseRelay(
+    Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<DatabaseRelay> log) : IDisposable
 {
     private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_attentive = TimeSpan.FromMilliseconds(100);

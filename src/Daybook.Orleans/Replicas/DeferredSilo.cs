@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Diagnostics;
 using Daybook.Hosting;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -15,7 +16,7 @@ namespace Daybook.Orleans.Replicas;
 /// </summary>
 [Unsupervised("The host waits for the start and the stop. It is not ready until a late start ends, and stops if that fails.")]
 internal sealed partial class DeferredSilo(
-    IHostedService silo, BookHost host, IHostApplicationLifetime application, TimeProvider time, ILogger<DeferredSilo> log)
+    IHostedService silo, BookHost host, IHostApplicationLifetime application, [ClusterClock] TimeProvider time, ILogger<DeferredSilo> log)
     : IHostedService, IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(250);

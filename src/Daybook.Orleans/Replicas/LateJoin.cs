@@ -12,7 +12,7 @@ namespace Daybook.Orleans.Replicas;
 /// </summary>
 internal sealed partial class LateJoin(
     MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, GrainServices<IPingService> silos,
-    IBookHost host, ILocalSiloDetails self, IClusterMembershipService members, Scheduler scheduler, TimeProvider time,
+    IBookHost host, ILocalSiloDetails self, IClusterMembershipService members, Scheduler scheduler, [ClusterClock] TimeProvider time,
     IGrainFactory grains, SiloJobs jobs, ILogger<LateJoin> log)
     : ILifecycleParticipant<ISiloLifecycle>
 {

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Replicas;
@@ -7,7 +8,7 @@ namespace Daybook.Orleans.Replicas;
 /// <param name="open">Waits until the coordinator is open.</param>
 /// <param name="scheduler">Runs the pauses.</param>
 /// <param name="time">Measures them.</param>
-internal sealed class MemberStore(Func<CancellationToken, Task<ICoordinator>> open, Scheduler scheduler, TimeProvider time)
+internal sealed class MemberStore(Func<CancellationToken, Task<ICoordinator>> open, Scheduler scheduler, [ClusterClock] TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan s_usualLease = TimeSpan.FromSeconds(10);

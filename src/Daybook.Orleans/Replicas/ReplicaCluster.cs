@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Diagnostics;
 using Daybook.Memory;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -10,7 +11,8 @@ namespace Daybook.Orleans.Replicas;
 /// The Orleans cluster of this replica. Its membership table is in memory until the replica joins the book's, which it does once it
 /// reaches the others. Orleans therefore never waits for, or votes against, a replica that it has not reached.
 /// </summary>
-internal sealed partial class ReplicaCluster(MemberStore shared, Scheduler scheduler, TimeProvider time, ILogger<ReplicaCluster> log)
+internal sealed partial class ReplicaCluster(
+    MemberStore shared, Scheduler scheduler, [ClusterClock] TimeProvider time, ILogger<ReplicaCluster> log)
 {
     private const string Problem = "Replicas cannot reach each other: ";
 

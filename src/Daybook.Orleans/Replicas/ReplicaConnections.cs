@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Daybook.Orleans.Relay;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Options;
@@ -11,7 +12,8 @@ namespace Daybook.Orleans.Replicas;
 /// Closes connections that stay silent while pings fail, so that Orleans makes new ones. After a long loss of packets, TCP waits up to two
 /// minutes before it sends again, and a connection that a firewall has forgotten never recovers.
 /// </summary>
-internal sealed class ReplicaConnections(Scheduler scheduler, TimeProvider time) : IPostConfigureOptions<SiloConnectionOptions>
+internal sealed class ReplicaConnections(
+    Scheduler scheduler, [ClusterClock] TimeProvider time) : IPostConfigureOptions<SiloConnectionOptions>
 {
     /// <summary>Counted instead of timed, so that a pause of this process is not taken for silence.</summary>
     private const int SilentChecks = 5;

@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Orleans.Storage;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
@@ -13,7 +14,7 @@ namespace Daybook.Orleans.Replicas;
 internal sealed class ReplicaJoin(
     MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, ReplicaOptions options, IBookHost host,
     ILocalSiloDetails self, IClusterMembershipService members, IOptions<ClusterMembershipOptions> membership, Scheduler scheduler,
-    TimeProvider time, GrainBook? grainStreams = null)
+    [ClusterClock] TimeProvider time, GrainBook? grainStreams = null)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     private const string Forwards = "Commands are forwarded through the database, which is slower.";

@@ -6,7 +6,8 @@ namespace Daybook.Orleans.Replicas;
 
 /// <summary>Holds this replica's lease from before its row is written until after the row marks it as dead. A lost lease is acquired
 /// again.</summary>
-internal sealed class ReplicaPresence(MemberStore store, ILocalSiloDetails self, Scheduler scheduler, TimeProvider time, SiloJobs jobs)
+internal sealed class ReplicaPresence(
+    MemberStore store, ILocalSiloDetails self, Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);

@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
+using Daybook.Orleans.Supervision;
 
 namespace Daybook.Orleans.Replicas;
 
 /// <summary>Finds out whether a replica that has not joined can reach a listed one.</summary>
 internal sealed class ReplicaProbe(
-    MemberStore store, GrainServices<IPingService> silos, ReplicaConnections connections, ILocalSiloDetails self, TimeProvider time)
+    MemberStore store, GrainServices<IPingService> silos, ReplicaConnections connections, ILocalSiloDetails self,
+    [ClusterClock] TimeProvider time)
 {
     private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_whenBusy = TimeSpan.FromSeconds(10);

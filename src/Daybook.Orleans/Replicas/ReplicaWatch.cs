@@ -13,7 +13,7 @@ namespace Daybook.Orleans.Replicas;
 /// </summary>
 internal sealed partial class ReplicaWatch(
     MemberStore store, IClusterMembershipService members, GrainServices<IPingService> silos, ILocalSiloDetails self, Scheduler scheduler,
-    ReplicaConnections connections, TimeProvider time, SiloJobs jobs, ILogger<ReplicaWatch> log)
+    ReplicaConnections connections, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<ReplicaWatch> log)
     : ILifecycleParticipant<ISiloLifecycle>
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(500);

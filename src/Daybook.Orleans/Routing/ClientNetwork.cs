@@ -1,4 +1,5 @@
 using Daybook.Orleans.Partitions;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -11,7 +12,7 @@ internal sealed class ClientNetwork : SpreadNetwork, IRouteClient
     private readonly Lazy<IRouteClient> _self;
     private volatile bool _hasStarted;
 
-    public ClientNetwork(IGrainFactory grains, Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
+    public ClientNetwork(IGrainFactory grains, Scheduler scheduler, [ClusterClock] TimeProvider time, ILoggerFactory logging)
         : base(scheduler, time, logging)
     {
         _lanes = new GatewayLanes(key => grains.GetGrain<ILaneGrain>(key), Probe, scheduler.NewRandom(), time);

@@ -1,5 +1,6 @@
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Replicas;
+using Daybook.Orleans.Supervision;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 
@@ -47,7 +48,7 @@ internal sealed class LaneGrain(IServiceProvider services) : Grain, ILaneGrain
     private readonly RemoteSilos _remote = new(services);
     private readonly ClusterNetwork? _here = services.GetService<ClusterNetwork>();
     private readonly ClientProxies _proxies =
-        new(services.GetRequiredService<IGrainFactory>(), services.GetService<TimeProvider>() ?? TimeProvider.System);
+        new(services.GetRequiredService<IGrainFactory>(), ClusterClockAttribute.In(services));
 
     public Task DeliverAsync(IRouteClient sender, SiloAddress silo, byte[] frame)
     {

@@ -1,5 +1,6 @@
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Replicas;
+using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -10,7 +11,7 @@ namespace Daybook.Orleans.Routing;
 /// <summary>The transport of a silo or a spread replica, whether it hosts the book or is only its client.</summary>
 internal sealed class SiloNetwork(
     IServiceProvider services, IClusterMembershipService members, IClusterManifestProvider manifests, ILocalSiloDetails self,
-    Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
+    Scheduler scheduler, [ClusterClock] TimeProvider time, ILoggerFactory logging)
     : SpreadNetwork(scheduler, time, logging)
 {
     private readonly BookSilos _silos = ActivatorUtilities.CreateInstance<BookSilos>(services);

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Daybook.Diagnostics;
+using Daybook.Orleans.Supervision;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -14,7 +15,7 @@ namespace Daybook.Orleans.Security;
 /// Puts the connections between replicas into mutual TLS with the book's certificate. It is configured last, so it runs inside any TLS of
 /// the application, and sees the same first bytes with and without that.
 /// </summary>
-internal sealed partial class ReplicaTls(IServiceProvider services, TimeProvider time, ILogger<ReplicaTls> log)
+internal sealed partial class ReplicaTls(IServiceProvider services, [ClusterClock] TimeProvider time, ILogger<ReplicaTls> log)
     : IPostConfigureOptions<SiloConnectionOptions>
 {
     private static readonly TimeSpan s_firstBytesTimeout = TimeSpan.FromSeconds(10);

@@ -17,7 +17,8 @@ namespace Daybook.Orleans.Security;
 internal sealed record Terms(bool IsOpen, X509Certificate2? Certificate, CancellationToken Ended);
 
 /// <summary>Follows the book's level and secret. While the coordinator is down, the last terms stay in force.</summary>
-internal sealed partial class ReplicaTrust(IBookHost host, Scheduler scheduler, TimeProvider time, SiloJobs jobs, ILogger<ReplicaTrust> log)
+internal sealed partial class ReplicaTrust(
+    IBookHost host, Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<ReplicaTrust> log)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);

@@ -17,10 +17,11 @@ internal sealed class SiloJobs(ILoggerFactory logging) : IDisposable
     /// <summary>The lifetime for all jobs, because a host whose start has failed is disposed without being stopped.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Registers what ends a silo's background work, even after a failed start.</summary>
+    /// <summary>Registers the clock of a silo's background work, and what ends that work even after a failed start.</summary>
     public static void AddTo(IServiceCollection services)
     {
         services.TryAddSingleton<SiloJobs>();
+        ClusterClockAttribute.AddTo(services);
         DirectoryShutdown.AddTo(services);
     }
 
