@@ -39,8 +39,16 @@ x-bookie: &bookie
   depends_on:
     bookie-1: { condition: service_healthy }
   restart: unless-stopped
+  # The port opens before the journal is replayed, so this sends a request (GET_BOOKIE_INFO) and waits for a response.
   healthcheck:
-    test: ["CMD", "bash", "-c", "</dev/tcp/127.0.0.1/3181"]
+    test:
+      - CMD
+      - bash
+      - -c
+      - |
+        exec 3<>/dev/tcp/127.0.0.1/3181 &&
+        printf '\x00\x00\x00\x0b\x0a\x06\x08\x03\x10\x08\x18\x01\xca\x06\x00' >&3 &&
+        read -r -n 1 -t 4 <&3
     interval: 5s
     retries: 60
 

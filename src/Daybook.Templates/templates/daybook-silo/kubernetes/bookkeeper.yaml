@@ -36,14 +36,14 @@ spec:
         app: app-1-bookie
     spec:
       enableServiceLinks: false
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          nodeTaintsPolicy: Honor
-          labelSelector:
-            matchLabels:
-              app: app-1-bookie
+      # A drained bookie waits for a free node. Two on one node could be the only ones that have an entry.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: app-1-bookie
       securityContext:
         fsGroup: 10000
         fsGroupChangePolicy: OnRootMismatch
@@ -61,9 +61,17 @@ spec:
             # Ledgers refer to a bookie by this address, so it must outlast the pod's IP address.
             - name: BK_advertisedAddress
               value: $(POD_NAME).app-1-bookie
+          # The port opens before the journal is replayed, so this sends a request (GET_BOOKIE_INFO) and waits for a response.
           readinessProbe:
-            tcpSocket:
-              port: 3181
+            timeoutSeconds: 5
+            exec:
+              command:
+                - bash
+                - -c
+                - |
+                  exec 3<>/dev/tcp/127.0.0.1/3181 &&
+                  printf '\x00\x00\x00\x0b\x0a\x06\x08\x03\x10\x08\x18\x01\xca\x06\x00' >&3 &&
+                  read -r -n 1 -t 4 <&3
           resources:
             requests:
               cpu: 500m

@@ -16,14 +16,14 @@ spec:
         app: app-1-zookeeper
     spec:
       enableServiceLinks: false
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          nodeTaintsPolicy: Honor
-          labelSelector:
-            matchLabels:
-              app: app-1-zookeeper
+      # A drained server waits for a free node. Two on one node would take the quorum with them.
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels:
+                  app: app-1-zookeeper
       containers:
         - name: zookeeper
           image: zookeeper:3.9.3
