@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Common;
 using Daybook.Diagnostics;
 using Daybook.Projections;
 
@@ -61,7 +60,7 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         claim.IsSpent = true;
         try
         {
-            await BookTelemetry.Publish(_name, batch.Partition, messages.Select(message => message.Recorded), cancellationToken)
+            await SpanOf(_name, batch.Partition, messages.Select(message => message.Recorded), cancellationToken)
                 .RunAsync(_ => claim.Publisher.PublishAsync(messages, cancellationToken)).ConfigureAwait(false);
         }
         catch (MessageRefusedException refused)

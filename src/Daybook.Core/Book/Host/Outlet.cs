@@ -1,6 +1,8 @@
+using Daybook.Core.Common;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Diagnostics;
 using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Reactions;
@@ -61,6 +63,10 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
             _ => null,
         };
     }
+
+    /// <inheritdoc cref="BookTelemetry.Publish"/>
+    protected static SpanPlan? SpanOf(string name, PartitionId partition, IEnumerable<RecordedEvent> events, CancellationToken stopping) =>
+        BookTelemetry.Publish(name, partition, events, stopping);
 
     /// <summary>Whether an event may be published. Batches also contain the engine's own events: earlier releases published those, so the
     /// last message at a broker may be one.</summary>

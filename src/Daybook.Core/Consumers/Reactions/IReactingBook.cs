@@ -23,7 +23,7 @@ internal interface IReactingBook : IDaybook
 
     MemoryAccount MemoryAccount { get; }
 
-    /// <inheritdoc cref="CommandTelemetry.MayTrace()"/>
+    /// <summary>Whether work that is about to send a command may have a span. A new trace counts toward the book's limit.</summary>
     bool MayTrace();
 
     /// <summary>The book as the reactions to a tenant's events see it.</summary>
