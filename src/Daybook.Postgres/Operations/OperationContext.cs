@@ -33,7 +33,7 @@ internal sealed record OperationContext(PostgresDatabase Database, TextWriter Ou
     }
 
     /// <summary>Begins a transaction that holds a projection's lock; fails if the lock is not free within a timeout.</summary>
-    internal async Task<NpgsqlTransaction> LockAsync(NpgsqlConnection connection, string projection, CancellationToken cancellationToken)
+    internal async Task<MarkedTransaction> LockAsync(NpgsqlConnection connection, string projection, CancellationToken cancellationToken)
     {
         var transaction = await connection.BeginMarkedAsync(cancellationToken).ConfigureAwait(false);
         await connection.ExecuteAsync("set local lock_timeout = '10s'", cancellationToken).ConfigureAwait(false);

@@ -52,7 +52,7 @@ internal sealed class RawPartitionFold(ProjectionId projection,
     {
         await using var transaction = await connection.BeginMarkedAsync(cancellationToken, isolation: IsolationLevel.RepeatableRead)
             .ConfigureAwait(false);
-        return await _batch!.FindPoisonAsync(projection, one => apply(transaction, one, cancellationToken),
+        return await _batch!.FindPoisonAsync(projection, one => apply(transaction.Inner, one, cancellationToken),
             IsOfTheCode).ConfigureAwait(false);
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Daybook.Coordination;
 using Daybook.Postgres.Pooling;
+using Daybook.Postgres.Roles;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Store;
 using Daybook.Postgres.Watching;
@@ -16,6 +17,7 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     private readonly AsyncLock _migrating;
     private readonly string _name;
     private volatile bool _migrated;
+    private volatile bool _hasSharedOwner;
     private volatile bool _closed;
     private volatile bool _hasTimedOut;
     private volatile string? _historyCheck;
@@ -166,8 +168,9 @@ internal sealed class PostgresDatabase : IAsyncDisposable
             await using var connection = await ConnectAsync(ConnectionUse.Writer, cancellationToken).ConfigureAwait(false);
             Encoding = DatabaseEncoding.Of(connection);
             await SchemaMigrator.MigrateAsync(connection, this, cancellationToken).ConfigureAwait(false);
-            SchemaInStatements =
-                (string)(await connection.ScalarAsync("select quote_ident($1)", cancellationToken, Schema.Name).ConfigureAwait(false))!;
+            (SchemaInStatements, _hasSharedOwner) = (await connection.QueryAsync(
+                $"select quote_ident($1), exists ({SharedOwner.Query(Schema.Name)})", row => (row.GetString(0), row.GetBoolean(1)),
+                cancellationToken, Schema.Name).ConfigureAwait(false))[0];
             _migrated = true;
         }
         catch (Exception error) when (!ReferenceEquals(Meaning(error), error))
@@ -184,7 +187,10 @@ internal sealed class PostgresDatabase : IAsyncDisposable
             var opening = use == ConnectionUse.Dedicated
                 ? Pool.OpenAsync(use, cancellationToken)
                 : Pool.OpenWatchedAsync(use, Schema.Name, cancellationToken, consumer);
-            return await opening.ConfigureAwait(false);
+            var connection = await opening.ConfigureAwait(false);
+            if (_hasSharedOwner)
+                connection.ExpectObjects();
+            return connection;
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {

@@ -1,3 +1,4 @@
+using Daybook.Postgres.Roles;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Store;
 using Daybook.Projections;
@@ -54,7 +55,7 @@ internal static class PostgresErrors
             Failed(database, $"does not exist: {refused.MessageText}. Create it, or correct Database in the connection string", refused),
         PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege } refused => Failed(database,
             $"denied permission: {refused.MessageText}. The user must own the schema '{database.Schema.Name}', or have USAGE and CREATE " +
-            "on it; where the schema does not exist yet, CREATE on the database", refused),
+            $"on it; where the schema does not exist yet, CREATE on the database. {SharedOwner.Remedy}", refused),
         PostgresException when HistoryCheck.HasFailed(error) =>
             new(ErrorCode.Unavailable, $"The read model database {database} {HistoryCheck.Reason}.", error),
         PostgresException refused when IsMissing(refused) => new(ErrorCode.Unavailable,

@@ -1,3 +1,4 @@
+using Daybook.Postgres.Watching;
 using Npgsql;
 
 namespace Daybook.Postgres.Schema;
@@ -42,8 +43,12 @@ internal static class Commands
     }
 
     /// <summary>Takes an advisory lock until the end of the transaction; its key is a hash of the name.</summary>
-    internal static Task LockAsync(this NpgsqlConnection connection, string name, CancellationToken cancellationToken) =>
-        connection.ExecuteAsync("select pg_advisory_xact_lock(hashtextextended($1, 0))", cancellationToken, name);
+    /// <remarks>Schemas change under such locks. Their owner may be new, or may have changed since the process started.</remarks>
+    internal static Task LockAsync(this NpgsqlConnection connection, string name, CancellationToken cancellationToken)
+    {
+        connection.ExpectObjects();
+        return connection.ExecuteAsync("select pg_advisory_xact_lock(hashtextextended($1, 0))", cancellationToken, name);
+    }
 
     internal static NpgsqlCommand Command(this NpgsqlConnection connection, string sql, params object[] parameters)
     {

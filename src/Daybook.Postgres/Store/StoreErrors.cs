@@ -1,3 +1,4 @@
+using Daybook.Postgres.Roles;
 using Daybook.Projections;
 using Npgsql;
 
@@ -113,7 +114,8 @@ internal static class StoreErrors
         };
 
     private static string Rights(StoreServer server) =>
-        $"Grant the user CREATE on the database before the first start, or run the SQL from {Script(server)} with the user as --role";
+        $"Grant the user CREATE on the database before the first start, or run the SQL from {Script(server)} with the user as --role. " +
+        SharedOwner.Remedy;
 
     private static string Script(StoreServer server) => $"'daybook schema --schema {server.Options.Schema}'";
 }

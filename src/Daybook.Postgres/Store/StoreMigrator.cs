@@ -1,3 +1,4 @@
+using Daybook.Postgres.Roles;
 using Daybook.Postgres.Schema;
 
 namespace Daybook.Postgres.Store;
@@ -26,7 +27,8 @@ internal static class StoreMigrator
             return;
         if (server.Options.MustExist || !server.Options.MigratesSchema)
             throw StoreErrors.NotMigrated(server, format);
-        var migration = new Statement<int>(PostgresSchema.Migration(server.Schema), _ => 0) { Writes = true, IsLong = true };
+        var script = Scripts.AsOne($"{PostgresSchema.Migration(server.Schema)};\n{SharedOwner.HandOver(server.Schema.Name)}");
+        var migration = new Statement<int>(script, _ => 0) { Writes = true, IsLong = true };
         await runner.RunAsync(migration, cancellationToken).ConfigureAwait(false);
         server.Logger.Migrated(server.Schema.Name, server.ToString(), PostgresSchema.Format);
     }

@@ -1,4 +1,5 @@
 using Daybook.Postgres.Pooling;
+using Daybook.Postgres.Roles;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Store;
 using Daybook.Postgres.Watching;
@@ -234,9 +235,12 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         }
         catch (Exception e) when (e is not (DaybookException or OperationCanceledException))
         {
-            var cause = e is TimeoutException or { InnerException: TimeoutException }
-                ? $"The database {_pool.Value.Watch.CauseOf(e)}."
-                : e.Message;
+            var cause = e switch
+            {
+                TimeoutException or { InnerException: TimeoutException } => $"The database {_pool.Value.Watch.CauseOf(e)}.",
+                PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege } => $"{e.Message}. {SharedOwner.Remedy}.",
+                _ => e.Message,
+            };
             throw new DaybookException(ProjectionFailures.Of(e) == FailureKind.Retry ? ErrorCode.Unavailable : ErrorCode.StoreFailed,
                 $"The keys of data subjects in schema '{schema}' of PostgreSQL cannot be used: {cause}", e);
         }

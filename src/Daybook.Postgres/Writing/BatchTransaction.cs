@@ -143,7 +143,7 @@ internal sealed class BatchTransaction(
             commit.BatchCommands.Add(write);
         foreach (var skipped in batch.Skipped)
             commit.BatchCommands.Add(_skips.Add(skipped));
-        commit.BatchCommands.Add(new("commit"));
+        commit.AddCommit();
         try
         {
             await commit.ExecuteNonQueryAsync(CancellationToken.None).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Daybook.Postgres.Roles;
 using Daybook.Postgres.Schema;
 using Npgsql;
 
@@ -48,8 +49,10 @@ internal static class BuildViews
         {
             // Another version has other columns. User views that depend on this one prevent the drop; the error names them.
             await connection.ExecuteAsync("rollback to savepoint showing", cancellationToken).ConfigureAwait(false);
+            var grants = await ViewGrants.ReadAsync(connection, view, table, cancellationToken).ConfigureAwait(false);
             await connection.ExecuteAsync($"drop view {view}", cancellationToken).ConfigureAwait(false);
             await ReplaceAsync(connection, view, table, cancellationToken).ConfigureAwait(false);
+            await grants.RestoreAsync(connection, cancellationToken).ConfigureAwait(false);
         }
     }
 

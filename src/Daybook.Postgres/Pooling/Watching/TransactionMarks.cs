@@ -1,5 +1,6 @@
 using System.Data;
 using System.Runtime.CompilerServices;
+using Daybook.Postgres.Roles;
 using Daybook.Postgres.Schema;
 using Npgsql;
 
@@ -40,13 +41,32 @@ internal static class TransactionMarks
         Parameters = { new NpgsqlParameter<string> { TypedValue = schema }, new NpgsqlParameter<int> { TypedValue = ticket } },
     };
 
+    /// <summary>Makes the commits on a watched connection give new objects to the <see cref="SharedOwner"/>.</summary>
+    internal static void ExpectObjects(this NpgsqlConnection connection)
+    {
+        if (s_work.TryGetValue(connection, out var work))
+            work.HandsOver = true;
+    }
+
+    /// <summary>The statement that precedes a commit; null if none is needed.</summary>
+    internal static string? HandOver(this NpgsqlConnection connection) =>
+        s_work.TryGetValue(connection, out var work) && work.HandsOver ? SharedOwner.HandOver(work.Schema) : null;
+
+    /// <summary>Ends a batch with the commit of its transaction.</summary>
+    internal static void AddCommit(this NpgsqlBatch batch)
+    {
+        if (batch.Connection!.HandOver() is { } handOver)
+            batch.BatchCommands.Add(new(handOver));
+        batch.BatchCommands.Add(new("commit"));
+    }
+
     /// <summary>Begins a marked transaction, in one round trip.</summary>
     /// <param name="connection">A watched connection.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <param name="statements">What is sent with the mark. Empty ones are left out.</param>
     /// <param name="isolation">The isolation level.</param>
     /// <param name="liftsTimeouts">Whether it runs without the <see cref="ServerTimeouts"/>.</param>
-    internal static async ValueTask<NpgsqlTransaction> BeginMarkedAsync(this NpgsqlConnection connection,
+    internal static async ValueTask<MarkedTransaction> BeginMarkedAsync(this NpgsqlConnection connection,
         CancellationToken cancellationToken, string[]? statements = null, IsolationLevel isolation = IsolationLevel.ReadCommitted,
         bool liftsTimeouts = true)
     {
@@ -57,7 +77,7 @@ internal static class TransactionMarks
             foreach (var statement in statements?.Where(statement => statement.Length > 0) ?? [])
                 batch.BatchCommands.Add(new(statement));
             await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-            return transaction;
+            return new(connection, transaction);
         }
         catch
         {

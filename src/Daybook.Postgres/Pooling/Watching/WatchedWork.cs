@@ -13,6 +13,9 @@ internal sealed class WatchedWork(TransactionWatch watch, string schema, int tic
 
     internal int Ticket => ticket;
 
+    /// <summary>Whether its commits look for new objects that another role should own.</summary>
+    internal bool HandsOver { get; set; }
+
     internal TimeSpan Age => TimeProvider.System.GetElapsedTime(_began);
 
     /// <summary>False for a projection that ignores its cancellation. It must not keep the next owner waiting.</summary>

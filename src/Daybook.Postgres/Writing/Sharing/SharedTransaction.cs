@@ -80,7 +80,7 @@ internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPa
             commit.BatchCommands.Add(PositionCommands.MoveAll(database.Schema, positions));
         foreach (var write in _folding.SelectMany(part => part.Writes))
             commit.BatchCommands.Add(write);
-        commit.BatchCommands.Add(new("commit"));
+        commit.AddCommit();
         await commit.ExecuteNonQueryAsync(CancellationToken.None).ConfigureAwait(false);
         return true;
     }
