@@ -90,6 +90,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         await ReadBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
         await RunBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
         _database.AreBuildsKnown = true;
+        await _database.Pool.ReportAsync((sql, read) => connection.QueryAsync(sql, read, cancellationToken)).ConfigureAwait(false);
     }
 
     /// <summary>Determines whether a new version has an old one to replace. A fault in the new version parks it later, visibly.</summary>

@@ -80,7 +80,7 @@ public static partial class PostgresBuilderExtensions
         builder.ChooseProjectionSink(token =>
         {
             var options = new PostgresProjectionOptions { ConnectionString = source().ConnectionString, DataSource = source() };
-            return OpenAsync(with is null ? options : with(options), builder.Scheduler, token);
+            return OpenAsync(with is null ? options : with(options), builder, token);
         });
         return builder;
     }

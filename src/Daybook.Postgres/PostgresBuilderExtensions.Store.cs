@@ -71,12 +71,12 @@ public static partial class PostgresBuilderExtensions
     private static DaybookBuilder UseStore(DaybookBuilder builder, PostgresOptions options, Func<PostgresOptions, PostgresOptions> connect)
     {
         options = options with { Guard = new SharedGuard(options.Time) };
-        var pool = new Lazy<ConnectionPool>(() => new(StorePools.OfBook(OfBook())));
+        var pool = new Lazy<ConnectionPool>(() => BookPools.Of(builder).OfStore = new(StorePools.OfBook(OfBook())));
         return builder
             .UseLedgers(async token => await PostgresLedgerStore.OpenAsync(Pooled(), token).ConfigureAwait(false))
             .UseCoordinator(async token => await PostgresCoordinator.OpenAsync(Pooled(), token).ConfigureAwait(false))
             .UseSubjectKeysByDefault(new PostgresSubjectKeyStore(options.KeysSchema, pool) { Store = options.StoreSchema })
-            .UseProjectionSink(token => OpenAsync(ReadModelsOf(Pooled()), builder.Scheduler, token));
+            .UseProjectionSink(token => OpenAsync(ReadModelsOf(Pooled()), builder, token));
 
         PostgresOptions Pooled() => OfBook() with { Pool = pool.Value };
 

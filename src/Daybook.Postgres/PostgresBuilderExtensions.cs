@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
+using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Raw;
 using Daybook.Postgres.Tables;
 using Daybook.Projections;
-using Daybook.Scheduling;
 using Microsoft.Extensions.Configuration;
 using Npgsql;
 
@@ -24,7 +24,7 @@ public static partial class PostgresBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         var options = new PostgresProjectionOptions { ConnectionString = connectionString };
-        builder.ChooseProjectionSink(token => OpenAsync(with is null ? options : with(options), builder.Scheduler, token));
+        builder.ChooseProjectionSink(token => OpenAsync(with is null ? options : with(options), builder, token));
         return builder;
     }
 
@@ -96,11 +96,17 @@ public static partial class PostgresBuilderExtensions
             $"The projection {typeof(TProjection).Name} writes rows in PostgreSQL, but the book's read models are kept " +
             $"by {sink.GetType().Name}: call {nameof(UsePostgresProjections)}.");
 
-    private static async ValueTask<IProjectionSink> OpenAsync(PostgresProjectionOptions options, Scheduler scheduler,
+    private static async ValueTask<IProjectionSink> OpenAsync(PostgresProjectionOptions options, IStorageBuilder book,
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var sink = new PostgresProjections(options with { Scheduler = scheduler });
+        options = options with { Scheduler = book.Scheduler };
+        options.Validate();
+        var pools = BookPools.Of(book);
+        pools.OfReadModels = null; // of an earlier opening
+        var shared = options.Pool ?? pools.Share(options.Origin, new(null, options.Schema, null));
+        var sink = new PostgresProjections(options with { Pool = shared });
+        pools.OfReadModels = sink.Database.Pool;
         try
         {
             await sink.OpenAsync(cancellationToken).ConfigureAwait(false);

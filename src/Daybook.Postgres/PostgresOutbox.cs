@@ -36,10 +36,12 @@ public static class PostgresOutbox
         ArgumentNullException.ThrowIfNull(builder);
         var name = PostgresOutboxTable.NameOf(table, schema);
         if (dataSource is not null)
-            OutboxTables.Register(builder, Name, new PostgresOutboxTable(dataSource, name));
+            OutboxTables.Register(builder, Name, new PostgresOutboxTable(dataSource, name, builder));
         else
-            OutboxTables.Register(builder, Name, all => new PostgresOutboxTable(all.GetRequiredService<NpgsqlDataSource>(), name), null);
+            OutboxTables.Register(builder, Name, all => new PostgresOutboxTable(Registered(all), name, builder), null);
         return builder;
+
+        static NpgsqlDataSource Registered(IServiceProvider services) => services.GetRequiredService<NpgsqlDataSource>();
     }
 
     /// <summary>Writes a command to the outbox. It is sent exactly once if the transaction commits, and never otherwise.</summary>

@@ -203,8 +203,8 @@ public sealed class PostgresProjections
 
     /// <inheritdoc/>
     public async ValueTask RebuildAsync(string projection, CancellationToken cancellationToken = default) =>
-        await new ProjectionOperations(Database.Options, TextWriter.Null).RebuildAsync(projection, waits: false,
-            cancellationToken: cancellationToken).ConfigureAwait(false);
+        await new ProjectionOperations(Database.Options with { Pool = Database.Pool }, TextWriter.Null)
+            .RebuildAsync(projection, waits: false, cancellationToken: cancellationToken).ConfigureAwait(false);
 
     /// <summary>
     /// Closes the PostgreSQL connections. Later operations throw a <c>DaybookException</c> with the code <see cref="ErrorCode.Closed"/>.

@@ -29,6 +29,7 @@ internal static class PostgresBookDoctor
         }).ConfigureAwait(false);
         if (!isSound)
             return;
+        await checkup.RunAsync("connections", () => CompareAsync(options, cancellationToken)).ConfigureAwait(false);
         if (!facts.HasSchema)
             checkup.Add(new CheckReport("schema", facts.MayCreate, $"there is no book in '{options.Schema}' yet" + (facts.MayCreate
                 ? "; the first start creates it"
@@ -40,6 +41,13 @@ internal static class PostgresBookDoctor
             await DerivedDoctor.RunAsync(checkup, book, cancellationToken).ConfigureAwait(false);
             await LevelDoctor.RunAsync(checkup, book, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private static async Task<string> CompareAsync(PostgresOptions options, CancellationToken cancellationToken)
+    {
+        await using var server = await StoreServer.CreateAsync(options, cancellationToken).ConfigureAwait(false);
+        await using var connection = await server.ConnectAsync(cancellationToken).ConfigureAwait(false);
+        return await PostgresDoctor.CompareAsync(connection, server.Pool.Plan.Ceiling, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<string> VerifyAsync(PostgresOptions options, CancellationToken cancellationToken)

@@ -1,14 +1,17 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Daybook.Diagnostics;
 using Daybook.Outboxes;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 
 namespace Daybook.Postgres.Outbox;
 
 /// <summary>The statements of the outbox. None keeps anything in its session, so they work through a pooler.</summary>
-internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table) : IOutboxTable
+internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table, IStorageBuilder book) : IOutboxTable
 {
     // The server makes the key, because Npgsql reuses its transaction objects. A setting holds the transaction's previous key.
     // A row's place is the server's time, or follows the last row if that clock was set back. Serializable transactions do not look for
@@ -35,6 +38,8 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
     private volatile string? _identity;
 
     private ApplicationSource Connections { get; } = new(source);
+
+    private ILogger Logger => (field ??= book.Logging?.CreateSafeLogger("Daybook.Postgres.Store")) ?? NullLogger.Instance;
 
     public static string NameOf(string table, string? schema)
     {
@@ -77,7 +82,7 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
     public async IAsyncEnumerable<OutboxRow> ReadAsync(
         string first, int limit, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var connection = await Connections.OpenPromptlyAsync(cancellationToken).ConfigureAwait(false);
+        var connection = await ConnectAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = connection.ConfigureAwait(false);
         using var command = Command(connection, $"select key, content from {table} where key >= $1 order by key limit $2", [first, limit]);
         var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
@@ -107,6 +112,9 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
         $"The transaction is in the database '{connection.Database}' on '{connection.Host}', but the outbox is in another " +
         "server, database or schema. Open the connection from the data source of AddPostgresOutbox.");
 
+    private ValueTask<NpgsqlConnection> ConnectAsync(CancellationToken cancellationToken) =>
+        Connections.ConnectAsync(isAwaited: true, Logger, cancellationToken);
+
     /// <summary>Checks a new connection string first, because an insert into a missing table would abort the transaction.</summary>
     private async Task VerifyAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
@@ -122,7 +130,7 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table)
 
     private async Task<object?> RunAsync(string sql, object[] values, CancellationToken cancellationToken)
     {
-        var connection = await Connections.OpenPromptlyAsync(cancellationToken).ConfigureAwait(false);
+        var connection = await ConnectAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = connection.ConfigureAwait(false);
         using var command = Command(connection, sql, values);
         return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Data;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Watching;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Daybook.Postgres.Pooling;
@@ -11,18 +12,20 @@ namespace Daybook.Postgres.Pooling;
 internal sealed class ConnectionPool
 {
     private readonly Lock _mutex = new();
-    private readonly PoolPlan _plan;
     private readonly TimeSpan _longestWait;
     private volatile PoolHold[] _holds = [];
     private volatile ConnectionSource? _source;
+    private volatile bool _hasReported;
 
     internal ConnectionPool(PoolPlan plan)
     {
-        _plan = plan;
+        Plan = plan;
         _longestWait = plan.Settings.Timeout > 0 ? TimeSpan.FromSeconds(plan.Settings.Timeout) : Timeout.InfiniteTimeSpan;
         Budget = new ConnectionBudget(plan, IsFollower);
         Watch = new TransactionWatch(this, plan);
     }
+
+    internal PoolPlan Plan { get; }
 
     internal ConnectionBudget Budget { get; }
 
@@ -36,7 +39,7 @@ internal sealed class ConnectionPool
         var hold = new PoolHold(this);
         lock (_mutex)
         {
-            _source ??= _plan.CreateSource();
+            _source ??= Plan.CreateSource();
             _holds = [.. _holds, hold];
         }
         return hold;
@@ -86,11 +89,24 @@ internal sealed class ConnectionPool
         return connection;
     }
 
+    /// <summary>Logs once how the pool's size compares with the server's limit.</summary>
+    /// <param name="query">Runs a statement, and converts its rows.</param>
+    internal async Task ReportAsync(Func<string, Func<NpgsqlDataReader, ServerRoom>, Task<List<ServerRoom>>> query)
+    {
+        if (_hasReported || !Watch.Logger.IsEnabled(LogLevel.Warning))
+            return;
+        _hasReported = true;
+        var asking = query(ServerRoom.Query, row => ServerRoom.Read(Plan.Ceiling, row));
+        await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a book works without pg_stat_activity
+        if (asking.IsCompletedSuccessfully && await asking.ConfigureAwait(false) is [var room])
+            room.Log(Watch.Logger, ToString());
+    }
+
     /// <inheritdoc cref="ConnectionSource.Clear"/>
     internal void Clear() => _source?.Clear();
 
     /// <inheritdoc/>
-    public override string ToString() => ConnectionStrings.Describe(_plan.Settings);
+    public override string ToString() => ConnectionStrings.Describe(Plan.Settings);
 
     private static void WhenClosed(NpgsqlConnection connection, Action closed)
     {
@@ -104,14 +120,13 @@ internal sealed class ConnectionPool
             Interlocked.Exchange(ref pending, null)?.Invoke();
     }
 
-    /// <summary>Projections and queries may need the type mappings of the application's data source.</summary>
+    /// <summary>Projections and queries can wait, and would take all spare connections.</summary>
     private ValueTask<NpgsqlConnection> ConnectAsync(ConnectionUse use, CancellationToken cancellationToken) =>
-        _source is not { } source ? throw new ObjectDisposedException(nameof(ConnectionPool))
-        : use is ConnectionUse.Writer or ConnectionUse.Query ? source.OpenAsync(cancellationToken)
-        : source.OpenPromptlyAsync(cancellationToken);
+        (_source ?? throw new ObjectDisposedException(nameof(ConnectionPool)))
+            .ConnectAsync(isAwaited: use is not (ConnectionUse.Writer or ConnectionUse.Query), Watch.Logger, cancellationToken);
 
     /// <summary>A book whose ledgers are stored elsewhere cannot tell, and counts as an owner.</summary>
-    private bool IsFollower() => _plan.LimitsFollowers && _holds is var holds
+    private bool IsFollower() => Plan.LimitsFollowers && _holds is var holds
         && Array.Exists(holds, hold => hold.WritesLedgers is not null)
         && !Array.Exists(holds, hold => hold.WritesLedgers?.Invoke() == true);
 }

@@ -24,7 +24,16 @@ internal sealed record PoolPlan(
     internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Whether the application's queries need a place. Otherwise only their consumer's share limits them.</summary>
-    internal bool LimitsQueries { get; init; }
+    internal bool LimitsQueries { get; init; } = true;
+
+    /// <summary>The data source or connection string by which other parts of the book find the pool; null if each has its own.</summary>
+    internal object? Origin { get; init; }
+
+    /// <summary>How many connections the pool can have in addition to its size.</summary>
+    internal int Spares { get; init; }
+
+    /// <summary>The most connections that the pool opens.</summary>
+    internal int Ceiling => SizeOf(Settings) + Spares;
 
     /// <summary>Whether a process that owns no partition has fewer connections.</summary>
     internal bool LimitsFollowers { get; init; }
@@ -33,12 +42,31 @@ internal sealed record PoolPlan(
 
     internal ILogger Logger { get; init; } = NullLogger.Instance;
 
+    /// <summary>Whether the application has chosen the size. It then applies to each part that is configured with it.</summary>
+    internal static bool IsSized(NpgsqlConnectionStringBuilder settings) => settings.ShouldSerialize(SizeKey);
+
     internal static int SizeOf(NpgsqlConnectionStringBuilder settings) =>
-        settings.ShouldSerialize(SizeKey) ? settings.MaxPoolSize : Math.Max(DefaultSize, settings.MinPoolSize);
+        IsSized(settings) ? settings.MaxPoolSize : Math.Max(DefaultSize, settings.MinPoolSize);
+
+    /// <summary>The supervisor and the watch borrow nothing, nor do the uses' own places. In a pool whose size the application has chosen,
+    /// those are a writer and a reader of checkpoints.</summary>
+    internal static PoolPlan OfReadModels(PostgresProjectionOptions options)
+    {
+        var settings = options.Parse();
+        var isSized = IsSized(settings);
+        return new(settings, () => options.DataSource is { } given ? new ApplicationSource(given) : new OwnSource(options.Source()),
+            new(null, options.Schema, null), Math.Max(0, SizeOf(settings) - (isSized ? 4 : 7)))
+        {
+            LimitsQueries = !isSized,
+            Origin = isSized ? null : options.Origin,
+            Spares = isSized && options.DataSource is not null ? SpareConnections.Size : 0,
+            Scheduler = options.Scheduler,
+        };
+    }
 
     internal static PoolPlan OfKeys(string connectionString, NpgsqlDataSource? source, string schema)
     {
-        var settings = ConnectionStrings.WithKeepalives(new(connectionString));
+        var settings = ConnectionStrings.WithIdleLimit(ConnectionStrings.WithKeepalives(new(connectionString)));
         return new(settings, () => source is null ? new ProcessSource(settings.ConnectionString) : new ApplicationSource(source),
             new(null, null, schema), Math.Max(0, SizeOf(settings) - 2));
     }

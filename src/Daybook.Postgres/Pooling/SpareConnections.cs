@@ -1,59 +1,78 @@
 using System.Runtime.CompilerServices;
 using Daybook.Postgres.Schema;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Daybook.Postgres.Pooling;
 
 /// <summary>
-/// Opens a connection from the application's pool, or from a small separate one while that is exhausted. The application may hold all its
-/// connections while it waits for a key, a command or the outbox. A spare connection has the data source's settings, password, role and
-/// search path, but not its type mappings, so only Daybook's own statements use it.
+/// Opens a connection from the application's pool, or from a small copy of it while that is exhausted. The application may hold all its
+/// connections while it waits for a key, a command or the outbox. All users of a data source share one copy.
 /// </summary>
 [Unsupervised("An attempt that is no longer needed only closes its connection.")]
-internal sealed class SpareConnections(NpgsqlDataSource source, Func<CancellationToken, ValueTask<NpgsqlConnection>> openPooled)
+internal sealed class SpareConnections
 {
-    private const int Size = 12, IdleSeconds = 10;
+    internal const int Size = 12;
+
+    private const int IdleSeconds = 10;
 
     private static readonly Backoff s_patience = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(5));
+    private static readonly ConditionalWeakTable<NpgsqlDataSource, SpareConnections> s_all = [];
 
+    private readonly Lock _mutex = new();
+    private readonly NpgsqlDataSource _source;
+    private readonly NpgsqlConnectionStringBuilder _settings;
+    private readonly string? _obstacle;
     private volatile Task _overtaken = Task.CompletedTask;
-    private volatile string[]? _session;
-    private volatile NpgsqlConnection? _lastSpare;
+    private volatile NpgsqlDataSource? _copy;
+    private bool _hasWarned;
 
-    internal async ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken)
+    private SpareConnections(NpgsqlDataSource source)
     {
-        if (_session is null)
-            return await PrepareAsync(openPooled(cancellationToken), ReadSessionAsync, cancellationToken).ConfigureAwait(false);
+        _source = source;
+        _settings = new(source.ConnectionString);
+        _obstacle = DataSourceCopy.ObstacleOf(source);
+    }
+
+    internal static SpareConnections Of(NpgsqlDataSource source) => s_all.GetValue(source, static source => new(source));
+
+    internal async ValueTask<NpgsqlConnection> OpenAsync(ILogger logger, CancellationToken cancellationToken)
+    {
+        if (_obstacle is not null)
+            Warn(logger, _obstacle);
+        if (_obstacle is not null || !_settings.Pooling)
+            return await _source.OpenPrimaryAsync(cancellationToken).ConfigureAwait(false);
+        Task<NpgsqlConnection>? spare = null;
         if (!_overtaken.IsCompleted) // a new request for the pool would wait behind that one
         {
-            var spare = OpenSpareAsync(cancellationToken);
+            spare = OpenSpareAsync(logger, cancellationToken);
             await BrieflyAsync(spare, 1);
-            return spare.IsCompletedSuccessfully ? await spare.ConfigureAwait(false)
-                : await RaceAsync(openPooled(cancellationToken).AsTask(), spare, cancellationToken).ConfigureAwait(false);
+            if (spare.IsCompletedSuccessfully)
+                return await spare.ConfigureAwait(false);
         }
-        var pooled = openPooled(cancellationToken).AsTask();
-        await BrieflyAsync(pooled, 1);
-        return await (pooled.IsCompleted ? pooled : RaceAsync(pooled, OpenSpareAsync(cancellationToken), cancellationToken))
-            .ConfigureAwait(false);
+        var pooled = _source.OpenPrimaryAsync(cancellationToken).AsTask();
+        if (spare is null)
+        {
+            await BrieflyAsync(pooled, 1);
+            if (pooled.IsCompleted)
+                return await pooled.ConfigureAwait(false);
+        }
+        return await RaceAsync(pooled, spare ?? OpenSpareAsync(logger, cancellationToken), logger, cancellationToken).ConfigureAwait(false);
     }
 
-    internal void Clear()
-    {
-        if (_lastSpare is { } spare)
-            NpgsqlConnection.ClearPool(spare);
-    }
+    internal void Clear() => _copy?.Clear();
 
-    private static async Task<NpgsqlConnection> PrepareAsync(
-        ValueTask<NpgsqlConnection> opening, Func<NpgsqlConnection, CancellationToken, Task> prepare, CancellationToken cancellationToken)
+    /// <summary>Closes the copy. Another user of the data source makes a new one when it needs one.</summary>
+    internal ValueTask CloseAsync()
     {
-        var connection = await opening.ConfigureAwait(false);
-        var preparing = prepare(connection, cancellationToken);
-        await preparing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!preparing.IsCompletedSuccessfully)
-            await connection.DisposeAsync().ConfigureAwait(false);
-        await preparing.ConfigureAwait(false);
-        return connection;
+        NpgsqlDataSource? copy;
+        lock (_mutex)
+        {
+            copy = _copy;
+            _copy = null;
+        }
+        return copy?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
     private static async Task DiscardAsync(Task<NpgsqlConnection> opening)
@@ -67,7 +86,8 @@ internal sealed class SpareConnections(NpgsqlDataSource source, Func<Cancellatio
         opening.WaitAsync(s_patience.After(attempt), TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Tries spare connections until the pool has a result. After one has failed, the idle ones are probably broken too.</summary>
-    private async Task<NpgsqlConnection> RaceAsync(Task<NpgsqlConnection> pooled, Task<NpgsqlConnection> spare, CancellationToken token)
+    private async Task<NpgsqlConnection> RaceAsync(
+        Task<NpgsqlConnection> pooled, Task<NpgsqlConnection> spare, ILogger logger, CancellationToken cancellationToken)
     {
         for (var attempt = 1; await Task.WhenAny(pooled, spare).ConfigureAwait(false) == spare; attempt++)
         {
@@ -79,34 +99,36 @@ internal sealed class SpareConnections(NpgsqlDataSource source, Func<Cancellatio
             await DiscardAsync(spare).ConfigureAwait(false);
             Clear();
             await BrieflyAsync(pooled, attempt);
-            if (!pooled.IsCompleted)
-                spare = OpenSpareAsync(token);
+            if (pooled.IsCompleted)
+                break;
+            spare = OpenSpareAsync(logger, cancellationToken);
         }
         _ = DiscardAsync(spare);
         return await pooled.ConfigureAwait(false);
     }
 
-    private Task<NpgsqlConnection> OpenSpareAsync(CancellationToken cancellationToken) =>
-        PrepareAsync(ConnectAsync(cancellationToken), CopySessionAsync, cancellationToken);
-
-    private async ValueTask<NpgsqlConnection> ConnectAsync(CancellationToken cancellationToken)
+    private async Task<NpgsqlConnection> OpenSpareAsync(ILogger logger, CancellationToken cancellationToken)
     {
-        var settings = new NpgsqlConnectionStringBuilder(source.ConnectionString)
+        try
         {
-            MinPoolSize = 0, MaxPoolSize = Size, ConnectionIdleLifetime = IdleSeconds, ConnectionPruningInterval = IdleSeconds,
-        };
-        if (settings.Host!.Contains(',', StringComparison.Ordinal))
-            settings.TargetSessionAttributes = "primary";
-        using var model = source.CreateConnection();
-        var spare = _lastSpare = await model.CloneWithAsync(settings.ConnectionString, cancellationToken).ConfigureAwait(false);
-        return await Connections.OpenAsync(spare, cancellationToken).ConfigureAwait(false);
+            NpgsqlDataSource copy;
+            lock (_mutex)
+                copy = _copy ??= DataSourceCopy.Create(_source, Size, IdleSeconds);
+            DataSourceCopy.CopyPassword(_source, copy);
+            var spare = await copy.OpenPrimaryAsync(cancellationToken).ConfigureAwait(false);
+            Volatile.Write(ref _hasWarned, false);
+            return spare;
+        }
+        catch (Exception error) when (!ClientErrors.IsOfNetwork(error)) // an outage is reported by the work that it stops
+        {
+            Warn(logger, error.GetBaseException().Message);
+            throw;
+        }
     }
 
-    private async Task ReadSessionAsync(NpgsqlConnection connection, CancellationToken cancellationToken) => _session =
-        (string[]?)await connection.ScalarAsync("select array[current_setting('role'), current_setting('search_path')]", cancellationToken)
-            .ConfigureAwait(false);
-
-    private async Task CopySessionAsync(NpgsqlConnection connection, CancellationToken cancellationToken) => await connection.ExecuteAsync(
-        "select set_config(name, value, false) from (values ('role', $1), ('search_path', $2)) s (name, value) " +
-        "where current_setting(name) <> value", cancellationToken, _session![0], _session[1]).ConfigureAwait(false);
+    private void Warn(ILogger logger, string reason)
+    {
+        if (logger.IsEnabled(LogLevel.Warning) && !Interlocked.Exchange(ref _hasWarned, true))
+            logger.NoSpares(ConnectionStrings.Describe(_settings), reason);
+    }
 }

@@ -26,7 +26,7 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     {
         (Options, Schema, _migrating) = (options, new SchemaName(options.Schema), new AsyncLock(options.Scheduler));
         _name = ConnectionStrings.Describe(options.Parse());
-        Pool = options.Pool ?? new ConnectionPool(PlanOf(options));
+        Pool = options.Pool ?? new ConnectionPool(PoolPlan.OfReadModels(options));
         _hold = Pool.Hold();
     }
 
@@ -149,14 +149,6 @@ internal sealed class PostgresDatabase : IAsyncDisposable
 
     /// <inheritdoc/>
     public override string ToString() => _name;
-
-    /// <summary>The supervisor, the watch, a writer and a reader of checkpoints borrow nothing.</summary>
-    private static PoolPlan PlanOf(PostgresProjectionOptions options) => new(
-        options.Parse(), () => options.DataSource is { } given ? new ApplicationSource(given) : new OwnSource(options.Source()),
-        new(null, options.Schema, null), Math.Max(0, PoolPlan.SizeOf(options.Parse()) - 4))
-    {
-        Scheduler = options.Scheduler,
-    };
 
     private async ValueTask MigrateAsync(CancellationToken cancellationToken)
     {

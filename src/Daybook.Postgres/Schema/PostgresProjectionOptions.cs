@@ -19,7 +19,7 @@ public sealed record PostgresProjectionOptions
     /// <summary>The smallest <c>Maximum Pool Size</c> allowed in the connection string: 2 connections.</summary>
     /// <remarks>
     /// One connection listens for operator requests, and one reads and writes. A small pool makes projections and queries wait for each
-    /// other. A projection uses one connection per busy partition, and by default all projections together use at most 17.
+    /// other. A projection uses one connection per busy partition, and by default all projections and queries share 20.
     /// </remarks>
     public const int MinPoolSize = 2;
 
@@ -71,6 +71,9 @@ public sealed record PostgresProjectionOptions
     /// <summary>The pool of the book that these read models are stored with; null if they have their own.</summary>
     internal ConnectionPool? Pool { get; init; }
 
+    /// <summary>What the connections come from.</summary>
+    internal object Origin => (object?)DataSource ?? ConnectionString;
+
     /// <summary>Validates the options.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public void Validate()
@@ -96,7 +99,8 @@ public sealed record PostgresProjectionOptions
     /// <summary>A data source for the connection string.</summary>
     internal NpgsqlDataSource Source()
     {
-        var settings = Parse();
+        var settings = ConnectionStrings.WithIdleLimit(Parse());
+        settings.MaxPoolSize = PoolPlan.SizeOf(settings);
         if (settings.MaxPoolSize == MinPoolSize && settings.MinPoolSize <= MinPoolSize)
             settings.MaxPoolSize++; // to end the transaction that the only writer waits for
         return ConnectionStrings.Build(settings, nameof(PostgresProjectionOptions));

@@ -7,6 +7,7 @@ internal static class ConnectionStrings
 {
     internal const string MaxAutoPrepare = "Max Auto Prepare";
 
+    private const int IdleSeconds = 30;
     private const int KeepaliveSeconds = 30;
     private const int KeepaliveRetrySeconds = 5;
 
@@ -36,6 +37,15 @@ internal static class ConnectionStrings
         if (!s_keepaliveKeys.Any(settings.ShouldSerialize) && !hosts.Any(host => Path.IsPathRooted(host) || host.StartsWith('@')))
             (settings.TcpKeepAlive, settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) =
                 (true, KeepaliveSeconds, KeepaliveRetrySeconds);
+        return settings;
+    }
+
+    /// <summary>Closes idle connections soon, unless the application has chosen otherwise. A new owner needs as many as the old one.
+    /// </summary>
+    internal static NpgsqlConnectionStringBuilder WithIdleLimit(NpgsqlConnectionStringBuilder settings)
+    {
+        if (!settings.ShouldSerialize("Connection Idle Lifetime") && !settings.ShouldSerialize("Connection Pruning Interval"))
+            settings.ConnectionIdleLifetime = IdleSeconds;
         return settings;
     }
 

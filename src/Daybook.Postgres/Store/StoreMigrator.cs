@@ -1,3 +1,4 @@
+using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Roles;
 using Daybook.Postgres.Schema;
 
@@ -20,6 +21,11 @@ internal static class StoreMigrator
         var format = await FormatAsync(server, runner, cancellationToken).ConfigureAwait(false);
         if (format > PostgresSchema.Format)
             throw StoreErrors.Newer(server, format);
+        if (!server.Options.MustExist)
+        {
+            await server.Pool.ReportAsync((sql, read) => runner.RunAsync(new Statement<ServerRoom>(sql, read), cancellationToken))
+                .ConfigureAwait(false);
+        }
         if (server.Encoding.IsLimited && !server.Options.MustExist
             && (format == 0 || await IsUnusedAsync(server, runner, cancellationToken).ConfigureAwait(false)))
             throw server.Encoding.Refusal(server.ToString());

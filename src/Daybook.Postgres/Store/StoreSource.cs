@@ -13,9 +13,6 @@ internal sealed class StoreSource : ConnectionSource
     /// <summary>Every use has a connection in a pool of this size, and a few are left to borrow.</summary>
     private const int SmallestPool = 12;
 
-    /// <summary>A former owner returns its connections soon, since its successor needs as many.</summary>
-    private const int IdleSeconds = 30;
-
     private readonly Lock _mutex = new();
     private readonly NpgsqlConnectionStringBuilder _settings;
     private volatile NpgsqlDataSource _source;
@@ -32,18 +29,16 @@ internal sealed class StoreSource : ConnectionSource
     /// <summary>The connection string with Daybook's defaults. No statement leaves session state behind, so none needs a reset.</summary>
     internal static NpgsqlConnectionStringBuilder SettingsOf(PostgresOptions options)
     {
-        var settings = options.Parse();
+        var settings = ConnectionStrings.WithIdleLimit(options.Parse());
         if (!settings.ShouldSerialize("No Reset On Close"))
             settings.NoResetOnClose = true;
-        if (!settings.ShouldSerialize("Connection Idle Lifetime") && !settings.ShouldSerialize("Connection Pruning Interval"))
-            settings.ConnectionIdleLifetime = IdleSeconds;
         settings.MaxPoolSize = Math.Max(SmallestPool, PoolPlan.SizeOf(settings));
         if (settings.Host!.Contains(',', StringComparison.Ordinal))
             settings.TargetSessionAttributes = "primary";
         return settings;
     }
 
-    internal override async ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken)
+    protected override async ValueTask<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken)
     {
         Task tuning;
         lock (_mutex)

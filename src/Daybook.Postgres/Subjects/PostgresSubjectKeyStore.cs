@@ -18,7 +18,7 @@ namespace Daybook.Postgres.Subjects;
 /// data unreadable. An erased key is gone from the table's file when the call returns. Backups, the write-ahead log and lagging standbys
 /// still contain it, so expire them within your erasure deadline.
 /// </remarks>
-public sealed class PostgresSubjectKeyStore(string connectionString, string schema = "daybook_keys") : ISubjectKeyStore
+public sealed class PostgresSubjectKeyStore(string connectionString, string schema = "daybook_keys") : ISubjectKeyStore, IBookPart
 {
     private const int Listed = 1000;
     private const string Synchronous = """
@@ -28,6 +28,8 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
 
     private readonly SchemaName _schema = new(schema ?? throw new ArgumentNullException(nameof(schema)));
     private readonly Lazy<ConnectionPool> _pool = OwnPool(connectionString, null, schema);
+    private readonly WatchedSchemas _watched = new(null, null, schema);
+    private volatile BookPools? _book;
     private volatile bool _exists;
 
     /// <summary>Takes its connections from a pool that is made on first use.</summary>
@@ -51,6 +53,9 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     /// <summary>The schema of the book's store, if that is in the same database.</summary>
     internal SchemaName? Store { get; init; }
 
+    /// <summary>What the connections come from.</summary>
+    private object Origin { get; init; } = connectionString;
+
     private string Table => $"{_schema}.subject_keys";
 
     private string Select => $"select subject, key, forgotten_at from {Table}";
@@ -63,7 +68,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     public static PostgresSubjectKeyStore Create(NpgsqlDataSource dataSource, string schema = "daybook_keys")
     {
         ArgumentNullException.ThrowIfNull(dataSource);
-        return new(schema, OwnPool(dataSource.ConnectionString, dataSource, schema));
+        return new(schema, OwnPool(dataSource.ConnectionString, dataSource, schema)) { Origin = dataSource };
     }
 
     /// <inheritdoc/>
@@ -133,6 +138,8 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
             connection => connection.QueryAsync(
                 $"select coalesce(max(number), 0)::int from {Table}", row => row.GetInt32(0), cancellationToken),
             cancellationToken).ConfigureAwait(false)).FirstOrDefault();
+
+    void IBookPart.Join(IStorageBuilder book) => _book = BookPools.Of(book);
 
     /// <summary>The pool is held for good, so that its watch continues after a call has given up on a lock.</summary>
     private static Lazy<ConnectionPool> OwnPool(string connectionString, NpgsqlDataSource? source, string schema) => new(() =>
@@ -219,11 +226,12 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
 
     private async Task<T> RunAsync<T>(Func<NpgsqlConnection, Task<T>> run, CancellationToken cancellationToken)
     {
+        ConnectionPool? pool = null;
         try
         {
-            await using var hold = _pool.Value.Hold();
-            await using var connection = await _pool.Value.OpenWatchedAsync(ConnectionUse.Keys, schema, cancellationToken)
-                .ConfigureAwait(false);
+            pool = _book?.Share(Origin, _watched) ?? _pool.Value;
+            await using var hold = pool.Hold();
+            await using var connection = await pool.OpenWatchedAsync(ConnectionUse.Keys, schema, cancellationToken).ConfigureAwait(false);
             if (!_exists && !IsReadOnly)
                 await CreateAsync(connection, cancellationToken).ConfigureAwait(false);
             _exists = true;
@@ -237,7 +245,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         {
             var cause = e switch
             {
-                TimeoutException or { InnerException: TimeoutException } => $"The database {_pool.Value.Watch.CauseOf(e)}.",
+                TimeoutException or { InnerException: TimeoutException } when pool is not null => $"The database {pool.Watch.CauseOf(e)}.",
                 PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege } => $"{e.Message}. {SharedOwner.Remedy}.",
                 _ => e.Message,
             };

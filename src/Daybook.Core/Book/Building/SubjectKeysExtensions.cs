@@ -19,7 +19,7 @@ public static class SubjectKeysExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(store);
-        return Use(builder, new SubjectKeyRing(Wrapped(store, wrappedBy)));
+        return Use(builder, new SubjectKeyRing(Joined(builder, store, wrappedBy)));
     }
 
     /// <summary>Sets where the encryption keys for personal data are stored, with a factory that can use dependency injection.</summary>
@@ -33,7 +33,7 @@ public static class SubjectKeysExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(store);
         var (found, provider) = (builder.Setup.Deferred.Add(store), wrappedBy is null ? null : builder.Setup.Deferred.Add(wrappedBy));
-        return Use(builder, new SubjectKeyRing(() => Wrapped(found(), provider?.Invoke())));
+        return Use(builder, new SubjectKeyRing(() => Joined(builder, found(), provider?.Invoke())));
     }
 
     /// <summary>Lets a book open even if its key store has none of the keys that encrypt its personal data.</summary>
@@ -61,8 +61,11 @@ public static class SubjectKeysExtensions
         return builder.Register(model => model.Feature<PersonalDataFeature>().Keys ??= keys);
     }
 
-    private static ISubjectKeyStore Wrapped(ISubjectKeyStore store, IKeyProvider? by) =>
-        by is null ? store : new WrappedSubjectKeys(store, by);
+    private static ISubjectKeyStore Joined(DaybookBuilder builder, ISubjectKeyStore store, IKeyProvider? wrappedBy)
+    {
+        (store as IBookPart)?.Join(builder);
+        return wrappedBy is null ? store : new WrappedSubjectKeys(store, wrappedBy);
+    }
 
     private static DaybookBuilder Use(DaybookBuilder builder, SubjectKeyRing keys)
     {
