@@ -1,8 +1,10 @@
+using Daybook.Postgres.Raw;
 using Daybook.Postgres.Store;
 using Daybook.Postgres.Subjects;
 using Daybook.Postgres.Tests.Books;
 using Daybook.Postgres.Tests.Store;
 using Daybook.Postgres.Tests.Support;
+using Daybook.Projections;
 using Daybook.Servers.Debian;
 using Daybook.Subjects;
 using Npgsql;
@@ -70,6 +72,22 @@ public sealed class SharedRoleTests(SharedPostgres postgres)
         Assert.Equal(3, await SpeakAsync("february"));
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task What_a_projection_creates_in_a_batch_goes_to_the_role()
+    {
+        await CreateRolesAsync();
+        await Sql.ExecuteAsync(_admin, PostgresSchema.Script(role: _app));
+        await using var book = await new DaybookBuilder().UsePostgres(OpenedParts.OptionsFor(As("january")))
+            .AddHandlers(typeof(TalkHandlers)).AddRawProjection<Creating>().OpenAsync();
+
+        var spoken = Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Speak("one", "words"), new CommandId(Guid.NewGuid())));
+        await book.Projections.WaitForAsync("creating", spoken.Position);
+
+        Assert.Equal($"{_app}|0", await Sql.QueryAsync(_admin,
+            $"select pg_get_userbyid(relowner), (select count(*) from pg_shdepend where refobjid = '\"{_app} january\"'::regrole " +
+            "and deptype = 'o') from pg_class where relname = 'late'"));
+    }
+
     private async Task<int?> SpeakAsync(string login)
     {
         await using var book = await new DaybookBuilder().UsePostgres(OpenedParts.OptionsFor(As(login)))
@@ -89,4 +107,22 @@ public sealed class SharedRoleTests(SharedPostgres postgres)
     }
 
     private string As(string login) => new NpgsqlConnectionStringBuilder(_admin) { Username = $"{_app} {login}" }.ConnectionString;
+
+    [Projection("creating")]
+    internal sealed class Creating : IRawProjection
+    {
+        public ValueTask CreateAsync(NpgsqlConnection connection, string schema, CancellationToken cancellationToken = default) => default;
+
+        public async ValueTask ApplyAsync(
+            NpgsqlConnection connection, string schema, ProjectionBatch batch, CancellationToken cancellationToken = default) =>
+            await connection.QueryAsync($"""
+                do $$ begin
+                    create type {schema}.mood as enum ('calm');
+                    create table {schema}.late (id serial, mood {schema}.mood);
+                    create function {schema}.one(n int) returns int language sql as 'select 1';
+                    create view {schema}.moods as select mood from {schema}.late;
+                exception when duplicate_object then null;
+                end $$
+                """);
+    }
 }
