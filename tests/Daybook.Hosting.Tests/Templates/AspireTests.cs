@@ -65,6 +65,7 @@ public sealed class AspireTests(ITestOutputHelper output)
             await Wait.UntilAsync(async () => host.HasExited || await HasTwoReplicasAsync(server), "both replicas run");
             Assert.False(host.HasExited, host.OutputTail);
             await Wait.UntilAsync(() => Health.IsGoodAsync(address), "the application is ready");
+            await host.ReadLineAsync("      Resource 'stock' is ready.").WaitAsync(3 * Wait.Limit);
             await check();
         }
         finally
@@ -124,7 +125,8 @@ public sealed class AspireTests(ITestOutputHelper output)
         return ServerProcess.Start("env",
         [
             "-i", $"PATH={dotnet}", $"DOTNET_ROOT={dotnet}", $"HOME={home}", $"ConnectionStrings__Daybook={server.ConnectionString}",
-            $"AppHost__DashboardApiKey={DashboardKey}", .. s_offline, "dotnet", "run", "--no-build", "--project", "AppHost",
+            $"AppHost__DashboardApiKey={DashboardKey}", "Logging__LogLevel__Aspire.Hosting.Health=Debug",
+            .. s_offline, "dotnet", "run", "--no-build", "--project", "AppHost",
         ], solution["Stock"]);
     }
 
