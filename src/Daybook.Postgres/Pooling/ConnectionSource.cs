@@ -25,8 +25,9 @@ internal abstract class ConnectionSource : IAsyncDisposable
         {
             try
             {
-                var connection = await (isAwaited ? OpenPromptlyAsync(logger, cancellationToken) : OpenAsync(cancellationToken))
-                    .ConfigureAwait(false);
+                var connection = isAwaited
+                    ? await OpenPromptlyAsync(logger, cancellationToken).ConfigureAwait(false)
+                    : await OpenAsync(cancellationToken).ConfigureAwait(false);
                 _hasConnected = true;
                 return connection;
             }

@@ -1,4 +1,3 @@
-using Daybook.Postgres.Tests.Books;
 using Daybook.Postgres.Tests.Store;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Servers;
