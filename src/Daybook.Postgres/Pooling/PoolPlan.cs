@@ -48,22 +48,6 @@ internal sealed record PoolPlan(
     internal static int SizeOf(NpgsqlConnectionStringBuilder settings) =>
         IsSized(settings) ? settings.MaxPoolSize : Math.Max(DefaultSize, settings.MinPoolSize);
 
-    /// <summary>The supervisor and the watch borrow nothing, nor do the uses' own places. In a pool whose size the application has chosen,
-    /// those are a writer and a reader of checkpoints.</summary>
-    internal static PoolPlan OfReadModels(PostgresProjectionOptions options)
-    {
-        var settings = options.Parse();
-        var isSized = IsSized(settings);
-        return new(settings, () => options.DataSource is { } given ? new ApplicationSource(given) : new OwnSource(options.Source()),
-            new(null, options.Schema, null), Math.Max(0, SizeOf(settings) - (isSized ? 4 : 7)))
-        {
-            LimitsQueries = !isSized,
-            Origin = isSized ? null : options.Origin,
-            Spares = isSized && options.DataSource is not null ? SpareConnections.Size : 0,
-            Scheduler = options.Scheduler,
-        };
-    }
-
     internal static PoolPlan OfKeys(string connectionString, NpgsqlDataSource? source, string schema)
     {
         var settings = ConnectionStrings.WithIdleLimit(ConnectionStrings.WithKeepalives(new(connectionString)));

@@ -26,7 +26,7 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     {
         (Options, Schema, _migrating) = (options, new SchemaName(options.Schema), new AsyncLock(options.Scheduler));
         _name = ConnectionStrings.Describe(options.Parse());
-        Pool = options.Pool ?? new ConnectionPool(PoolPlan.OfReadModels(options));
+        Pool = options.Pool ?? new ConnectionPool(options.PlanPool());
         _hold = Pool.Hold();
     }
 

@@ -96,6 +96,22 @@ public sealed record PostgresProjectionOptions
         return source;
     }
 
+    /// <summary>The supervisor and the watch borrow nothing, nor do the uses' own places. In a pool whose size the application has chosen,
+    /// those are a writer and a reader of checkpoints.</summary>
+    internal PoolPlan PlanPool()
+    {
+        var settings = Parse();
+        var isSized = PoolPlan.IsSized(settings);
+        return new(settings, () => DataSource is { } given ? new ApplicationSource(given) : new OwnSource(Source()),
+            new(null, Schema, null), Math.Max(0, PoolPlan.SizeOf(settings) - (isSized ? 4 : 7)))
+        {
+            LimitsQueries = !isSized,
+            Origin = isSized ? null : Origin,
+            Spares = isSized && DataSource is not null ? SpareConnections.Size : 0,
+            Scheduler = Scheduler,
+        };
+    }
+
     /// <summary>A data source for the connection string.</summary>
     internal NpgsqlDataSource Source()
     {
