@@ -256,7 +256,8 @@ internal sealed class AggregateModel
 
     private object Stamp(object state, in EventContext context, bool isNew)
     {
-        var (id, version) = (Conventions.Id?.IsDue(state, isNew) == true ? Conventions.Id : null, Conventions.Version);
+        var id = Conventions.Id?.IsDue(state, isNew) == true ? Conventions.Id : null;
+        var version = Conventions.Version;
         if (id is null && version is null)
             return state;
         state = Form.ToChange(state);

@@ -141,7 +141,8 @@ internal sealed class FoldForms
     {
         if (method is { Name: "Apply", IsPublic: true, IsStatic: false } && ParametersOf(method).Length == 1)
             return false;
-        var (all, @event) = (Inherited(state).ToArray(), ParametersOf(method)[0].ParameterType);
+        var all = Inherited(state).ToArray();
+        var @event = ParametersOf(method)[0].ParameterType;
         @event = @event == state ? EventOf(method, state) : @event;
         return all.Any(other => other.Name is "Create" or "Apply" && WhyUnusable(other, state) is null
                 && ParametersOf(other)[0].ParameterType == @event)

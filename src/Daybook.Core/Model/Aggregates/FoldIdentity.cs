@@ -46,7 +46,8 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
         var mayHaveLostComparer = aggregate is { Form: CopiedStateForm { IsStored: true }, IsPlainClass: false }
             && Array.Exists(s_comparers, name => code.Text.Contains(name, StringComparison.Ordinal));
         var rules = code.Text.Length == 0 ? "" : RulesOf(aggregate, mayHaveLostComparer);
-        var (id, former) = (IdOf(code.Text + rules, version), IdOf(code.Former, version));
+        var id = IdOf(code.Text + rules, version);
+        var former = IdOf(code.Former, version);
         if (code.Uncomparable.Length == 0 || aggregate.Dependency is not null || !aggregate.Form.IsStored
             || ChangesOf(state).Contains((id, id)))
         {

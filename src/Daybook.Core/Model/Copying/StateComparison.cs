@@ -61,7 +61,8 @@ internal sealed class StateComparison(Type state, Func<FieldInfo, bool> isSkippe
             return CompareDelegates(one, other, seen);
         if (ValueComparison.AreEqualLeaves(value, copy) is { } areEqual)
             return areEqual ? null : new("comes back with another value");
-        var (type, copied) = (TypeOf(value), TypeOf(copy));
+        var type = TypeOf(value);
+        var copied = TypeOf(copy);
         if (type != copied && !type.CanBecome(copied))
             return new($"is a '{value.GetType().Name}', but comes back as a '{copy.GetType().Name}'", type.IsCollection
                 ? "Declare the member with the class of its collection"
@@ -78,7 +79,8 @@ internal sealed class StateComparison(Type state, Func<FieldInfo, bool> isSkippe
 
     private Found? CompareDelegates(Delegate value, Delegate copy, Pairs seen)
     {
-        var (calls, copies) = (value.GetInvocationList(), copy.GetInvocationList());
+        var calls = value.GetInvocationList();
+        var copies = copy.GetInvocationList();
         return calls.Select(call => call.Method).SequenceEqual(copies.Select(call => call.Method))
             ? calls.Zip(copies, (one, other) => Compare(one.Target, other.Target, isReadOnly: false, seen)).OfType<Found>().FirstOrDefault()
             : new("comes back with another delegate");
@@ -86,7 +88,8 @@ internal sealed class StateComparison(Type state, Func<FieldInfo, bool> isSkippe
 
     private Found? CompareItems(object value, object copy, Pairs seen)
     {
-        var (type, copied) = (TypeOf(value), TypeOf(copy));
+        var type = TypeOf(value);
+        var copied = TypeOf(copy);
         if (Compare(type.ComparerOf(value), copied.ComparerOf(copy), isReadOnly: true, seen) is not null)
             return new("comes back with another comparer", "Use the default comparer and normalize the keys");
         if (type.Hashed?.FindsItsKeys(value) == false)
