@@ -1,3 +1,5 @@
+using Daybook.Core.Model;
+
 namespace Daybook.Cli.Importing;
 
 /// <summary>Checks that an export has each tagged event in all its streams. Only the lines of the copies have their versions.</summary>
@@ -12,7 +14,7 @@ internal sealed class ExportedTags(ExportFile file) : IDisposable
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its tags are invalid.</exception>
     public void Add(ExportLine line)
     {
-        if (line.Event is { Type: "daybook.value-freed.v1", Tags: null or [] } replaced)
+        if (line.Event is { Type: EngineEvents.Deleted } replaced)
             _deleted.Add(replaced.Stream.Value);
         if (line.Event is not { Tags.Count: > 1 } e)
             return;

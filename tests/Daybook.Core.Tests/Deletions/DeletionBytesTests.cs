@@ -57,8 +57,8 @@ public sealed class DeletionBytesTests
 
         Assert.True(editor.TryEdit(new(RecordKind.Events, record.WrittenSpan), edited));
 
-        Assert.Equal("01" + "00009B01341200708000000000000001" + "0080B5F7F57F9F08" + "00" + "0101" + "03612F31" + "010100" + "1D000000"
-            + "16" + Convert.ToHexString("daybook.value-freed.v1"u8) + "02000000" + "7B7D", Convert.ToHexString(edited.WrittenSpan));
+        Assert.Equal("01" + "00009B01341200708000000000000001" + "0080B5F7F57F9F08" + "00" + "0101" + "03612F31" + "010100" + "1F000000"
+            + "18" + Convert.ToHexString("daybook.event-deleted.v1"u8) + "02000000" + "7B7D", Convert.ToHexString(edited.WrittenSpan));
         Assert.False(editor.TryEdit(new(RecordKind.Events, edited.WrittenSpan[1..]), again));
         return Task.CompletedTask;
     });

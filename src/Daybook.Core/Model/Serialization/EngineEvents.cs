@@ -18,6 +18,7 @@ internal static class EngineEvents
     public const string Lost = "daybook.timers-lost.v1";
     public const string TimerRedacted = "daybook.timer-redacted.v1";
     public const string Redacted = "daybook.event-redacted.v1";
+    public const string Deleted = "daybook.event-deleted.v1";
 
     /// <summary>It is never stored. Selectors are shown such an event, to see how they treat one that they do not know.</summary>
     public const string Unknown = "daybook.unknown-event.v1";
@@ -29,7 +30,7 @@ internal static class EngineEvents
     public const string PartitionCategory = "daybook.timers";
 
     private static readonly FrozenSet<string> s_types = FrozenSet.Create(StringComparer.Ordinal,
-        Scheduled, Cancelled, Ended, Adopted, Lost, TimerRedacted, Redacted, OperatorAction.Type, "daybook.value-taken.v1",
+        Scheduled, Cancelled, Ended, Adopted, Lost, TimerRedacted, Redacted, Deleted, OperatorAction.Type, "daybook.value-taken.v1",
         "daybook.value-freed.v1", Unknown);
 
     /// <summary>The stored names of the events that set, change, cancel and end timers.</summary>

@@ -13,12 +13,8 @@ internal sealed class DeletedContent
     {
         _streams = new(streams, StringComparer.Ordinal);
         _codec = codec;
-        Editor = new AggregateEditor(_streams, codec.Encode(Blank), Replace);
+        Editor = new AggregateEditor(_streams, codec.Encode(new EventDeleted()), Replace);
     }
-
-    /// <summary>Takes the place of each event. It has no members, changes no state and is hidden from readers. In the stream of a unique
-    /// value, the same type always has tags.</summary>
-    public static object Blank { get; } = new ValueFreed();
 
     public AggregateEditor Editor { get; }
 

@@ -2,6 +2,7 @@ using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Core.Modeling;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
@@ -74,7 +75,7 @@ internal sealed class DeletionClient(BookClient client, TenantScope scope)
         {
             await AskAsync(new DeletionSurveyQuery(default, [], searches: false), cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat)
+        catch (DaybookException e) when (RpcRequest.IsUnknown(DeletionSurveyQuery.Number, e))
         {
             throw Bad($"{DeletionSurveyQuery.Action} needs level {BookLevels.V06}, but a process of this book runs an earlier release. " +
                 $"Upgrade all processes, and run 'daybook upgrade finalize'. It responded: {e.Message}");

@@ -23,14 +23,19 @@ internal sealed class DeletionFeature : BookFeature, IModelFeature
             DeletionPlan.Kind, (order, context) => new AggregateRemoval(order.Id, DeletionPlan.Parse(order.Content), context, book));
     }
 
-    public void Describe(ExaminedTypes types) => types.Add(typeof(AggregateDeleted), isIdentity: true);
+    public void Describe(ExaminedTypes types)
+    {
+        types.Add(typeof(AggregateDeleted), isIdentity: true);
+        types.Add(typeof(EventDeleted), isIdentity: true);
+    }
 
     public void AddTypes(BookModelBuilder model)
     {
         model.AddEvent(typeof(AggregateDeleted));
-        model.AddEvent(DeletedContent.Blank.GetType());
+        model.AddEvent(typeof(EventDeleted));
     }
 }
 
 [JsonSerializable(typeof(AggregateDeleted))]
+[JsonSerializable(typeof(EventDeleted))]
 internal sealed partial class DeletionNoticeJson : JsonSerializerContext;
