@@ -65,6 +65,9 @@ internal static class SampleCatalog
 #if !BEFORE_0_5_0
         ["order"] = (folder, _) => new Ordering.OrderSample(folder),
 #endif
+#if !BEFORE_0_6_0
+        ["deletions"] = (folder, _) => new Deletions.DeletionsSample(folder),
+#endif
     };
 
     public static IEnumerable<string> Names => s_all.Keys;

@@ -55,8 +55,9 @@ public sealed class StoredBookTests
         await SampleAssert.ReadModelContinuesAsync((AccountsSample)fixture.Sample);
     }
 
-    /// <summary>0.2.0 rejects the keys of one sample, and only 0.4.0 writes the one with shared ids.</summary>
+    /// <summary>0.2.0 rejects the keys of one sample, only 0.4.0 writes shared ids, and deletions begin with 0.6.0.</summary>
     private static bool IsRecorded(string release, string name) =>
         File.Exists(Fixture.ArchiveOf(release, name)) || (release, name) is ("0.2.0", "reserved-keys")
-        || (name == "shared-ids" && Version.Parse(release.Split('-')[0]) > new Version(0, 4, 0));
+        || (name == "shared-ids" && Version.Parse(release.Split('-')[0]) > new Version(0, 4, 0))
+        || (name == "deletions" && Version.Parse(release.Split('-')[0]) < new Version(0, 6, 0));
 }

@@ -37,8 +37,8 @@ internal static class BookReading
         where TDocument : class =>
         book.ReadModel<TDocument>().QueryAsync().Select(row => $"document {row.Key}: {JsonSerializer.Serialize(row.Value)}");
 
-    /// <summary>Waits until transactions have reached their participants, and projections and reactions have caught up or are
-    /// parked.</summary>
+    /// <summary>Waits until transactions have reached their participants, and projections and reactions have caught up, or are parked
+    /// or paused.</summary>
     public static Task SettleAsync(this Book book)
     {
         var (last, calm) = (-1L, 0);
@@ -63,6 +63,9 @@ internal static class BookReading
     private static bool IsSettled(Book book, ProjectionStatus status) => status.State switch
     {
         ProjectionState.Stopped => throw new InvalidOperationException($"'{status.Projection.Name}' has stopped: {status.Error}"),
+#if !BEFORE_0_6_0
+        ProjectionState.Paused => true,
+#endif
         ProjectionState.Running => status.Checkpoint == book.Partitions[status.Partition.Value].Head,
         var state => state == ProjectionState.Parked,
     };
