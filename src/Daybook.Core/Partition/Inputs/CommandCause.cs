@@ -28,12 +28,12 @@ internal sealed class CommandCause : IDisposable
 
     private bool HasWaited { get; init; }
 
-    /// <summary>Holds for the calling method and all that it starts, until the result is disposed.</summary>
-    /// <param name="time">When the event was recorded, or the timer was due.</param>
-    /// <param name="rebuilds">True for a reaction; false if every attempt sends the same stored command.</param>
-    public static CommandCause Enter(DateTimeOffset time, bool rebuilds = false) => s_current.Value = new CommandCause(time, rebuilds);
+    /// <summary>Marks a stored command, which is the same in every attempt. The mark holds for the calling method and all that it starts,
+    /// until the result is disposed.</summary>
+    /// <param name="time">When the command was stored, or its timer was due.</param>
+    public static CommandCause Enter(DateTimeOffset time) => s_current.Value = new CommandCause(time, rebuilds: false);
 
-    /// <summary>The same for a reaction to an event.</summary>
+    /// <summary>The same for a reaction to an event, which builds its commands again in every attempt.</summary>
     public static CommandCause Enter(EventMetadata cause) => s_current.Value = new CommandCause(cause.Time, rebuilds: true)
     {
         HasWaited = cause.Headers?.ContainsKey(CommandChain.Waited) == true,

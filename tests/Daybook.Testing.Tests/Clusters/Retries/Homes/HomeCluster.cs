@@ -180,7 +180,7 @@ internal sealed class HomeCluster
 
     private static async Task<Outcome> EnrollAsync(Book book, CommandId id, int buyer, DateTimeOffset? cause)
     {
-        using var caused = cause is { } time ? CommandCause.Enter(time, rebuilds: true) : null;
+        using var caused = cause is { } time ? CommandCause.Enter(new EventMetadata { CommandId = default, Time = time }) : null;
         return await book.SendAsync(new Trade.EnrollBuyer(buyer), id, new() { IsRebuilt = true, Receipt = new(1, $"/buyers/{buyer}") });
     }
 
