@@ -7,11 +7,11 @@ namespace Daybook.Postgres.Operations;
 internal static class RunLines
 {
     /// <param name="build">The build.</param>
-    /// <param name="shown">The build of its projection that is shown; null for a reaction, which has no builds.</param>
+    /// <param name="successor">The version that readers have switched to from this build's; null if they have not.</param>
     /// <param name="runs">Its runs, by partition.</param>
-    internal static IEnumerable<string> Of(BuildKey build, BuildKey? shown, List<RunRow> runs)
+    internal static IEnumerable<string> Of(BuildKey build, int? successor, List<RunRow> runs)
     {
-        var isReplaced = shown is { } other && other.Projection.Version > build.Projection.Version && runs.TrueForAll(r => r.IsSilent);
+        var isReplaced = successor is not null && runs.TrueForAll(r => r.IsSilent);
         foreach (var fault in runs.GroupBy(FaultOf))
         {
             RunRow[] same = [.. fault];
@@ -22,7 +22,7 @@ internal static class RunLines
                 yield return $"    {line}";
         }
         if (isReplaced)
-            yield return $"    Version {shown!.Value.Projection.Version} has replaced it. To remove it: projections drop " +
+            yield return $"    Version {successor} has replaced it. To remove it: projections drop " +
                 $"{build.Projection.Name} --version {build.Projection.Version}";
     }
 

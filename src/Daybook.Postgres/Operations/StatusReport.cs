@@ -50,7 +50,8 @@ internal static class StatusReport
     {
         var progress = await BuildProgress.ReadAsync(connection, context.Schema, build.Key, cancellationToken).ConfigureAwait(false);
         await context.Output.WriteLineAsync($"{build.Key}: {Purpose(build, shown)}; {progress}").ConfigureAwait(false);
-        foreach (var line in RunLines.Of(build.Key, shown.Key, runs))
+        var isReplaced = build.Shown > 0 && build.Key.Projection != shown.Key.Projection; // versions can be hashes, which have no order
+        foreach (var line in RunLines.Of(build.Key, isReplaced ? shown.Key.Projection.Version : null, runs))
             await context.Output.WriteLineAsync(line).ConfigureAwait(false);
     }
 
