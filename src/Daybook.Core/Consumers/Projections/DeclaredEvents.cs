@@ -34,6 +34,10 @@ internal sealed class DeclaredEvents
             ? new(attribute)
             : null;
 
+    /// <summary>The events of one category, including those that are tagged with one of its streams.</summary>
+    public static DeclaredEvents Of(string projection, string category) =>
+        new(new ProjectionAttribute(projection) { Categories = [category] });
+
     /// <summary>A misspelled name would leave the read model without those events, and nobody would notice.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>.</exception>
     public void RequireTypes(RegisteredEvents events)

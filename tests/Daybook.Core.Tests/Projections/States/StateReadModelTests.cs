@@ -50,6 +50,18 @@ public sealed class StateReadModelTests
     }
 
     [Fact]
+    public async Task Unreadable_event_of_another_category_does_not_stop_it()
+    {
+        await using var book = await Builder().AddReadModel<Seat>(repliesWait: true).OpenAsync();
+        var unknown = new EventData("another-program.noted.v1", "{}"u8.ToArray());
+        await book.Streams.AppendAsync(new StreamId("memo/1"), ExpectedVersion.Any, new[] { unknown }, new CommandId(Guid.NewGuid()));
+
+        await SendAllAsync(book, [.. Enumerable.Range(0, 12).Select(number => new Offer($"a{number}", 30))]);
+
+        Assert.Equal(12, await book.ReadModel<Seat>().Query().CountAsync());
+    }
+
+    [Fact]
     public async Task Tenants_have_their_own_documents_and_lose_them_when_deleted()
     {
         await using var book = await Builder().AddReadModel<Seat>(repliesWait: true).AddReadModel<Actor>(repliesWait: true).OpenAsync();

@@ -22,6 +22,7 @@ internal class StateProjection<TState>(ProjectionId id, CurrentModel models, Act
             return new(new Lazy<IReadOnlySet<string>>(named))
             {
                 KeepsDocuments = true,
+                Declared = DeclaredEvents.Of(id.Name, models.First.Aggregate(typeof(TState)).Category),
                 Order = OrderRule.Of(GetType(), static () => EventUses.Of(new HashSet<Type>())),
             };
         }
