@@ -8,7 +8,7 @@ using Daybook.Servers.Leaks;
 
 namespace Daybook.Cluster.Tests.Books;
 
-/// <summary>A redaction and a tenant's deletion in a book on real bookies, while clients use it.</summary>
+/// <summary>A redaction and deletions in a book on real bookies, while clients use it.</summary>
 [Integration]
 public sealed class RemovalOnBookiesTests
 {
@@ -16,6 +16,7 @@ public sealed class RemovalOnBookiesTests
     private const string Secret = "hushhush";
 
     private static readonly StreamId s_note = new("note/1");
+    private static readonly StreamId s_memo = new("memo/1");
 
     [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Removed_values_are_in_no_ledger_or_record_and_the_next_owner_has_all_others()
@@ -29,7 +30,8 @@ public sealed class RemovalOnBookiesTests
             Assert.NotEmpty(await SearchAsync(book, Secret));
 
             var removing = Task.WhenAll(
-                book.Admin.RedactAsync(new(s_note, [1], [new("card")], "PCI")).AsTask(), book.Admin.DeleteTenantAsync("north").AsTask());
+                book.Admin.RedactAsync(new(s_note, [1], [new("card")], "PCI")).AsTask(), book.Admin.DeleteTenantAsync("north").AsTask(),
+                book.Admin.DeleteAggregatesAsync([s_memo]).AsTask());
             await load.SendUntilAsync(book, removing);
             await removing;
 
@@ -46,6 +48,7 @@ public sealed class RemovalOnBookiesTests
     {
         EventData[] events = [new("note", Encoding.UTF8.GetBytes($$"""{"card":"{{Card}}"}"""))];
         await book.Streams.AppendAsync(s_note, ExpectedVersion.Any, events, CommandId.From("note", "1"));
+        await book.Streams.AppendAsync(s_memo, ExpectedVersion.Any, events, CommandId.From("memo", "1"));
         for (var i = 1; i < 12; i++)
             await book.ForTenant("north").SendAsync(new Pass($"{Secret}0", $"{Secret}{i}", 1), CommandId.From("pass", $"{i}"));
     }

@@ -9,12 +9,14 @@ using static Daybook.Orleans.Tests.Partitions.MemoryCluster;
 
 namespace Daybook.Orleans.Tests.Removals;
 
-/// <summary>Redactions and a tenant's deletion that one process orders and several carry out, while another tenant pays.</summary>
+/// <summary>Redactions and deletions that one process orders and several carry out, while another tenant pays.</summary>
 public sealed class ClusterRemovalTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private const string Card = "4111111111111111";
     private const string Secret = "hushhush";
     private const int Purses = 12, Coins = 1_000_000;
+
+    private static readonly StreamId s_memo = new("memo/1");
 
     [Theory, InlineData(false), InlineData(true)]
     public async Task Any_replica_removes_data_of_any_owner(bool spreads)
@@ -45,7 +47,8 @@ public sealed class ClusterRemovalTests(ITestOutputHelper output) : ClusterTest(
         Assert.NotEmpty(await SearchAsync(Secret));
 
         var removing = Task.WhenAll(notes.Select(note => books[^1].Admin.RedactAsync(new(note, [1], [new("card")], "PCI")).AsTask())
-            .Append(books[^1].Admin.DeleteTenantAsync("north").AsTask()));
+            .Append(books[^1].Admin.DeleteTenantAsync("north").AsTask())
+            .Append(books[^1].Admin.DeleteAggregatesAsync([s_memo]).AsTask()));
         var paid = await PayUntilAsync(books, removing);
         await removing;
 
@@ -55,6 +58,7 @@ public sealed class ClusterRemovalTests(ITestOutputHelper output) : ClusterTest(
         {
             foreach (var note in notes)
                 Assert.Equal(redacted, (await book.Streams.ReadAsync(note).SingleAsync()).Data.ToArray());
+            Assert.Empty(await book.Streams.ReadAsync(s_memo).ToListAsync());
             Assert.Null((await book.ForTenant("north").ReadAsync<Purse>($"{Secret}0")).State);
             Assert.Equal(Coins - paid, (await book.ForTenant("south").ReadAsync<Purse>("payer")).State?.Coins);
             var refused = await Assert.ThrowsAsync<DaybookException>(() => SendAsync(book.ForTenant("north"), new Fill("late", 1)));
@@ -72,6 +76,7 @@ public sealed class ClusterRemovalTests(ITestOutputHelper output) : ClusterTest(
         EventData[] events = [new("note", Encoding.UTF8.GetBytes($$"""{"card":"{{Card}}"}"""))];
         foreach (var note in notes)
             await book.Streams.AppendAsync(note, ExpectedVersion.Any, events, CommandId.From("note", note.Value));
+        await book.Streams.AppendAsync(s_memo, ExpectedVersion.Any, events, CommandId.From("memo", "1"));
         await SendAsync(book.ForTenant("south"), new Fill("payer", Coins));
         await SendAsync(book.ForTenant("north"), new Fill($"{Secret}0", Coins));
         for (var i = 1; i < Purses; i++)

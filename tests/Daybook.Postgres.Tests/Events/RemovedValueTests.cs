@@ -5,7 +5,7 @@ using Daybook.Servers.Debian;
 
 namespace Daybook.Postgres.Tests.Events;
 
-/// <summary>Redacted values and deleted tenants leave the events table.</summary>
+/// <summary>Redacted values, deleted tenants and deleted aggregates leave the events table.</summary>
 [Collection(BuildsCollection.Name), Integration]
 public sealed class RemovedValueTests(SharedPostgres postgres)
 {
@@ -31,6 +31,23 @@ public sealed class RemovedValueTests(SharedPostgres postgres)
         await DeletedEventTests.RebuildAsync(book);
         await book.MirroredAsync();
         await AssertRemovedAsync(book, deletes);
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), InlineData(TableBook.Postgres), InlineData(TableBook.Sqlite)]
+    public async Task Rows_of_deleted_aggregates_go_and_the_other_sides_of_their_transactions_stay(string sink)
+    {
+        await using var book = await TableBook.InAsync(sink, postgres);
+        await book.OpenAsync();
+        await FillAsync(book);
+        await book.MirroredAsync();
+        Assert.True(await book.HoldsAsync(Secret));
+
+        await book.Book.Admin.DeleteAggregatesAsync(
+            [new("account/@tenant:north_1/a"), new("account/@tenant:north_1/b0")], TableBook.Limit);
+
+        Assert.False(await book.HoldsAsync(Secret));
+        Assert.Equal("kept|19", await book.QueryAsync(
+            $"select body ->> 'note', count(*) from {book.Table} where body ->> 'note' <> '' group by 1"));
     }
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Removals)), Soak]
