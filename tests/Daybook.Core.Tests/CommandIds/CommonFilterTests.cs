@@ -28,12 +28,12 @@ public sealed class CommonFilterTests
     public void They_take_only_memory_that_the_other_filters_leave()
     {
         var filters = new CommonFilters(new FilterBudget(long.MaxValue, within: _budget), FirstBytes);
-        Assert.NotNull(Write(filters, 1).Filter);
+        var first = Write(filters, 1).Filter!;
+        var wanted = _budget.Limit - (FirstBytes / 2);
 
-        filters.Clear();
-        Assert.Equal(0, _budget.Bytes);
-        _budget.Claim(0, _budget.Limit - FirstBytes);
-
+        Assert.Equal(wanted, _budget.Claim(0, wanted));
+        Assert.True(first.IsDropped);
+        Assert.Equal(wanted, _budget.Bytes);
         Assert.Null(Write(filters, 1).Filter);
     }
 

@@ -5,9 +5,7 @@ namespace Daybook.Core.Log;
 /// cache once for each run of each partition. They are only a shortcut, so they take memory that the filters of the runs leave, and are
 /// never stored. Safe for many threads.
 /// </summary>
-/// <param name="budget">The memory for filters.</param>
-/// <param name="firstBytes">The size of the first filter. Later ones are larger.</param>
-internal sealed class CommonFilters(FilterBudget budget, int firstBytes = 2 << 20)
+internal sealed class CommonFilters
 {
     private const int MostFilters = 4;
     private const int Growth = 4;
@@ -15,6 +13,17 @@ internal sealed class CommonFilters(FilterBudget budget, int firstBytes = 2 << 2
 
     private readonly Lock _lock = new();
     private readonly List<CommonFilter> _filters = [];
+    private readonly FilterBudget _budget;
+    private readonly int _firstBytes;
+
+    /// <param name="budget">The memory for filters.</param>
+    /// <param name="firstBytes">The size of the first filter. Later ones are larger.</param>
+    public CommonFilters(FilterBudget budget, int firstBytes = 2 << 20)
+    {
+        _budget = budget;
+        _firstBytes = firstBytes;
+        budget.OnShortage(Clear);
+    }
 
     /// <summary>The filter for the ids of a new run; null if the budget has no room.</summary>
     public CommonFilter? Newest()
@@ -25,12 +34,12 @@ internal sealed class CommonFilters(FilterBudget budget, int firstBytes = 2 << 2
                 return newest;
             if (_filters.Count == MostFilters)
                 DropOldest();
-            var bytes = _filters is [.., var full] ? Math.Min(full.Bytes * Growth, firstBytes * MostGrowth) : firstBytes;
-            while (bytes >= firstBytes && !budget.HasRoomFor(2L * bytes))
+            var bytes = _filters is [.., var full] ? Math.Min(full.Bytes * Growth, _firstBytes * MostGrowth) : _firstBytes;
+            while (bytes >= _firstBytes && !_budget.HasRoomFor(2L * bytes))
                 bytes /= Growth;
-            if (bytes < firstBytes)
+            if (bytes < _firstBytes)
                 return null;
-            budget.Claim(0, bytes);
+            _budget.Borrow(bytes);
             _filters.Add(new CommonFilter(bytes));
             return _filters[^1];
         }
@@ -49,7 +58,7 @@ internal sealed class CommonFilters(FilterBudget budget, int firstBytes = 2 << 2
     private void DropOldest()
     {
         _filters[0].Drop();
-        budget.Claim(_filters[0].Bytes, 0);
+        _budget.Borrow(-_filters[0].Bytes);
         _filters.RemoveAt(0);
     }
 }

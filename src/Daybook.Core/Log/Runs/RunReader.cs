@@ -103,10 +103,9 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
     /// <summary>Some entries, both ends included; up to the last one if no end is given.</summary>
     public async IAsyncEnumerable<JournalEntry> ReadAsync(int first, int? last, [EnumeratorCancellation] CancellationToken token)
     {
-        if (_ledger is null)
-            await ReadAsync(first, token).ConfigureAwait(false); // opens it
-        var end = last is { } entry ? new EntryId(entry) : _ledger!.LastAddConfirmed;
-        var entries = _ledger!.ReadAsync(new EntryId(first), end, token).GetAsyncEnumerator(token);
+        var ledger = _ledger ?? await OpenOrNoteAsync(token).ConfigureAwait(false);
+        var end = last is { } entry ? new EntryId(entry) : ledger.LastAddConfirmed;
+        var entries = ledger.ReadAsync(new EntryId(first), end, token).GetAsyncEnumerator(token);
         await using var disposing = entries.ConfigureAwait(false);
         while (await NextAsync(entries, token).ConfigureAwait(false) is { } next)
             yield return next;
@@ -117,6 +116,19 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
         try
         {
             return await entries.MoveNextAsync().ConfigureAwait(false) ? JournalReader.Verified(layout.Ledger, entries.Current) : null;
+        }
+        catch (DaybookException e)
+        {
+            await NoteAsync(e, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async ValueTask<ILedgerReader> OpenOrNoteAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await OpenAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e)
         {

@@ -91,7 +91,6 @@ internal sealed partial class IndexWorker : IDisposable
             return;
         if (_services.Filters.IsExceeded)
         {
-            Runs.Common.Clear();
             Runs.Refresh();
             Publish();
         }
