@@ -26,10 +26,11 @@ internal sealed class CachedRows<TDocument>(DocumentTarget<TDocument> target, Do
         "where t.ctid = n.address::tid and t.xmin::text::bigint = n.writer and (t.key = n.key) is true", build);
 
     /// <summary>Makes a statement on the rows <c>t</c> return them for <see cref="TryReadAsync"/>, and fail unless it has written one for
-    /// each key.</summary>
+    /// each key. It also reports whether the table has a trigger, which may have stored other documents than it was given.</summary>
     internal static string Reporting(string write, BuildKey build) =>
-        $"with written as ({write} returning t.key, t.ctid::text as address, t.xmin::text::bigint as writer) " +
+        $"with written as ({write} returning t.key, t.ctid::text as address, t.xmin::text::bigint as writer, t.tableoid as relation) " +
         $"select array_agg(key) as \"{build.Table}\", array_agg(address), array_agg(writer), " +
+        "exists (select from pg_trigger where tgrelid = (select relation from written limit 1) and not tgisinternal), " +
         "1 / (count(*) = cardinality($1))::integer from written";
 
     /// <summary>Loads a slot from the cache.</summary>
@@ -78,7 +79,8 @@ internal sealed class CachedRows<TDocument>(DocumentTarget<TDocument> target, Do
         var keys = result.GetFieldValue<string[]>(0);
         var addresses = result.GetFieldValue<string[]>(1);
         var writers = result.GetFieldValue<long[]>(2);
-        for (var i = 0; i < keys.Length; i++)
+        var hasTrigger = result.GetBoolean(3);
+        for (var i = 0; i < keys.Length && !hasTrigger; i++)
         {
             if (_written.TryGetValue(keys[i], out var written))
                 cache.Set(keys[i], new CachedDocument(written.Document, written.Bytes, addresses[i], writers[i]));

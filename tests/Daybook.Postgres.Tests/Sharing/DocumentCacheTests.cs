@@ -3,6 +3,7 @@ using Daybook.Postgres.Tests.Atomic;
 using Daybook.Postgres.Tests.Store;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
+using Daybook.Scheduling;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
@@ -46,6 +47,39 @@ public sealed class DocumentCacheTests : IAsyncLifetime
         await _admin.QueryAsync($"vacuum full {Table}");
         await PourAsync("a", "b", 1);
         Assert.Equal(new JarLevel(_pours, _pours), await LevelAsync("b"));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Changes_of_a_trigger_are_kept()
+    {
+        await OpenAsync();
+        await CacheAsync();
+        await _admin.QueryAsync($$"""
+            create function add_hundred() returns trigger language plpgsql as $body$
+            begin
+                new.document := jsonb_set(new.document, '{Changes}', to_jsonb((new.document ->> 'Changes')::integer + 100));
+                return new;
+            end $body$;
+            create trigger add_hundred before update on {{Table}} for each row execute function add_hundred()
+            """);
+
+        for (var i = 0; i < 3; i++)
+            await PourAsync("a", "b", 1);
+
+        Assert.Equal(new JarLevel(_pours, _pours + 300), await LevelAsync("b"));
+    }
+
+    [Fact]
+    public void Objects_that_are_much_larger_than_their_json_count_with_their_memory()
+    {
+        var account = new MemoryAccount(budget: 256 << 20, workingBytes: 1 << 20, Scheduler.ThreadPool, TimeProvider.System);
+        var cache = new DocumentCaches(account).Add();
+
+#pragma warning disable DAYBOOK900 // plumbing for providers
+        cache.Set("year", new CachedDocument(new decimal[366], Bytes: 2 * 366, "(0,1)", Version: 1));
+#pragma warning restore DAYBOOK900
+
+        Assert.InRange(cache.Bytes, sizeof(decimal) * 366, 2 * sizeof(decimal) * 366);
     }
 
     [SkippableFact(typeof(MissingToolException))]

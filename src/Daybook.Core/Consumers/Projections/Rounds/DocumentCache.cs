@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
@@ -20,13 +21,17 @@ public sealed class DocumentCache
 {
     private const int BytesPerEntry = 160;
 
-    /// <summary>How many bytes of objects there are for each byte of a stored form.</summary>
-    private const int Expansion = 3;
+    /// <summary>At least so many bytes of objects are counted for each byte of a stored form.</summary>
+    private const int LeastExpansion = 3;
+
+    private const int MeasuredEvery = 64;
 
     private readonly Lock _lock = new();
     private readonly DocumentCaches _all;
     private Generation _recent = new();
     private Generation _older = new();
+    private double _expansion = LeastExpansion;
+    private uint _added;
 
     internal DocumentCache(DocumentCaches all) => _all = all;
 
@@ -43,10 +48,10 @@ public sealed class DocumentCache
     public void Set(string key, CachedDocument document)
     {
         ArgumentNullException.ThrowIfNull(key);
-        var size = SizeOf(key, document);
         var half = _all.BytesForEach / 2;
         lock (_lock)
         {
+            var size = SizeOf(key, document, half);
             _ = _recent.TryTake(key, out _) || _older.TryTake(key, out _);
             if (size > half / 8)
                 return;
@@ -55,7 +60,7 @@ public sealed class DocumentCache
                 _older = _recent;
                 _recent = new Generation();
             }
-            _recent.Add(key, document);
+            _recent.Add(key, document, size);
         }
     }
 
@@ -69,27 +74,35 @@ public sealed class DocumentCache
         }
     }
 
-    private static long SizeOf(string key, CachedDocument document) =>
-        BytesPerEntry + (sizeof(char) * key.Length) + ((long)Expansion * document.Bytes);
+    /// <summary>Measures a sample of the documents. The estimate follows a larger one at once, and a smaller one slowly.</summary>
+    private long SizeOf(string key, CachedDocument document, long most)
+    {
+        if (_added++ % MeasuredEvery == 0 && TypeReflection.IsSupported)
+        {
+            var measured = (double)ObjectSize.Of(document.Document, int.CreateSaturating(most)) / Math.Max(1, document.Bytes);
+            _expansion = Math.Max(Math.Max(measured, LeastExpansion), _expansion * 0.9);
+        }
+        return BytesPerEntry + (sizeof(char) * key.Length) + (long)(_expansion * document.Bytes);
+    }
 
     private sealed class Generation
     {
-        private readonly Dictionary<string, CachedDocument> _documents = new(StringComparer.Ordinal);
+        private readonly Dictionary<string, (CachedDocument Document, long Size)> _documents = new(StringComparer.Ordinal);
 
         public long Bytes { get; private set; }
 
-        public void Add(string key, CachedDocument document)
+        public void Add(string key, CachedDocument document, long size)
         {
-            _documents.Add(key, document);
-            Bytes += SizeOf(key, document);
+            _documents.Add(key, (document, size));
+            Bytes += size;
         }
 
         public bool TryTake(string key, out CachedDocument document)
         {
-            if (!_documents.Remove(key, out document))
-                return false;
-            Bytes -= SizeOf(key, document);
-            return true;
+            var isFound = _documents.Remove(key, out var entry);
+            document = entry.Document;
+            Bytes -= entry.Size;
+            return isFound;
         }
     }
 }
