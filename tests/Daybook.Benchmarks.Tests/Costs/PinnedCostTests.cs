@@ -18,6 +18,7 @@ public sealed class PinnedCostTests
     private static readonly Dictionary<string, Cost> s_pinned = new()
     {
         ["command"] = new(Bytes: 871, Turns: 21, Messages: 0, Entries: 16),
+        ["indexed-command"] = new(Bytes: 1419, Turns: 21, Messages: 0, Entries: 22),
         ["transfer"] = new(Bytes: 1947, Turns: 164, Messages: 3054, Entries: 136),
         ["new-order"] = new(Bytes: 25627, Turns: 7499, Messages: 8578, Entries: 2600),
         ["waiting-http-transfer"] = new(Bytes: 16431, Turns: 1861, Messages: 4572, Entries: 1239),
@@ -49,7 +50,7 @@ public sealed class PinnedCostTests
         Assert.False(Matches(s_pinned["transfer"], seeded));
     }
 
-    /// <summary>A batch counts as one. Background work adds to them, so it repeats until an operation is undisturbed.</summary>
+    /// <summary>A batch counts as one. Background work adds to them, so it repeats until three in a row are undisturbed.</summary>
     [SkippableTheory(typeof(MissingToolException))]
     [InlineData("command", 1), InlineData("transfer", 1), InlineData("new-order", 1), InlineData("waiting-http-transfer", 2)]
     public async Task Lone_operation_on_PostgreSQL_has_its_pinned_statements(string workload, int statements)
@@ -58,9 +59,15 @@ public sealed class PinnedCostTests
         await using var running = Workload.Named(workload);
         await running.StartAsync(book => book.UsePostgres(server.ConnectionString), TimeProvider.System);
         var number = 0;
+        var inARow = 0;
 
         await Wait.UntilAsync(
-            async () => (await SqlTraffic.DuringAsync(() => running.RunAsync(number++).AsTask())).Statements == statements,
+            async () =>
+            {
+                var traffic = await SqlTraffic.DuringAsync(() => running.RunAsync(number++).AsTask());
+                inARow = traffic.Statements == statements ? inARow + 1 : 0;
+                return inARow == 3;
+            },
             $"a lone '{workload}' takes {statements} statements");
     }
 

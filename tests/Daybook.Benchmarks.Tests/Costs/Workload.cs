@@ -26,6 +26,7 @@ internal abstract class Workload : IAsyncDisposable
     public static Workload Named(string name) => name switch
     {
         "command" => new Deposits(),
+        "indexed-command" => new IndexedDeposits(),
         "transfer" => new Transfers(),
         "new-order" => new NewOrders(),
         "waiting-http-transfer" => new WaitingTransfers(),
@@ -75,12 +76,18 @@ internal abstract class Workload : IAsyncDisposable
     protected virtual async Task FillAsync() => await Task.WhenAll(Names.Select(async (name, index) =>
         BenchmarkBook.Accepted(await Book.SendAsync(new OpenAccount(name, BenchmarkBook.OpeningBalance), new CommandId(IdOf(~index))))));
 
-    private sealed class Deposits : Workload
+    private class Deposits : Workload
     {
         public override int Clients => 1000;
 
         public override async ValueTask RunAsync(int number) =>
             BenchmarkBook.Accepted(await Book.SendAsync(new Deposit(Names[number % Accounts], 1), new CommandId(IdOf(number))));
+    }
+
+    /// <summary>With a small window, ids are written to the command index and ruled out by its filters, as in a long run.</summary>
+    private sealed class IndexedDeposits : Deposits
+    {
+        protected override void Register(DaybookBuilder book) => base.Register(book.Configure(options => options.CommandWindow = 1000));
     }
 
     private sealed class Transfers : Workload
