@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Core.Model;
 
 namespace Daybook.Cli.Importing;
 
@@ -64,9 +65,16 @@ internal sealed class ExportedCommands(ExportFile file) : IDisposable
     public int Add(ExportLine line, int? predecessor)
     {
         var (e, json) = (line.Event, line.Json);
-        var key = string.Create(CultureInfo.InvariantCulture,
-            $"{e.Metadata.CommandId} {HashOf(e.Metadata)}{(json.Transaction is null ? "" : " ")}{json.Transaction}");
-        var open = _open[key];
+        // A deletion removes the metadata of records that are left with only the engine's events.
+        int? hash = json.Transaction is not null && EngineEvents.Has(e.Type) ? null : HashOf(e.Metadata);
+        var key = $"{e.Metadata.CommandId} {json.Transaction}";
+        var open = json.Transaction is null ? null : _open[key];
+        var hasOtherMetadata = hash is not null && open?.Hash is { } known && known != hash;
+        if (json.Transaction is null || hasOtherMetadata)
+        {
+            key += string.Create(CultureInfo.InvariantCulture, $" {hash}");
+            open = _open[key];
+        }
         var command = open ?? default;
         var isContinued = open is not null && (json.Transaction is not null || MayContinue(command.Last, e));
         if (isContinued && command.Last == Count - 1 && this[command.Last] is var last && last.Partition == json.Partition)
@@ -76,6 +84,7 @@ internal sealed class ExportedCommands(ExportFile file) : IDisposable
         if (predecessor is { } earlier && earlier != command.Last)
             _predecessors.Add(earlier);
         command = command with { Lines = command.Lines + 1, Bytes = command.Bytes + e.Data.Length + BytesAroundBody };
+        command = command with { Hash = command.Hash ?? hash };
         if (command.Bytes > MaxCommandBytes)
             throw file.ErrorAt(line.Number, $"Command {e.Metadata.CommandId} has more than {MaxCommandBytes >> 20} MiB of events. If " +
                 "these are separate commands, give each its own \"commandId\".", ErrorCode.TooLarge);
@@ -131,5 +140,5 @@ internal sealed class ExportedCommands(ExportFile file) : IDisposable
         return part;
     }
 
-    private readonly record struct OpenCommand(int Last, int Lines, int Bytes);
+    private readonly record struct OpenCommand(int Last, int Lines, int Bytes, int? Hash = null);
 }

@@ -1,5 +1,3 @@
-using Daybook.Core.Model;
-
 namespace Daybook.Cli.Importing;
 
 /// <summary>Checks that an export has each tagged event in all its streams. Only the lines of the copies have their versions.</summary>
@@ -8,14 +6,9 @@ internal sealed class ExportedTags(ExportFile file) : IDisposable
     /// <summary>For a type and its tags: the line from which they are unbalanced, and the lines that each tag has had since.</summary>
     private readonly TemporaryMap<Seen> _unbalanced = new();
 
-    /// <summary>The streams of deleted aggregates. Other streams keep their copies of their events.</summary>
-    private readonly HashSet<string> _deleted = new(StringComparer.Ordinal);
-
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its tags are invalid.</exception>
     public void Add(ExportLine line)
     {
-        if (line.Event is { Type: EngineEvents.Deleted } replaced)
-            _deleted.Add(replaced.Stream.Value);
         if (line.Event is not { Tags.Count: > 1 } e)
             return;
         string[] tags = [.. e.Tags!];
@@ -37,8 +30,7 @@ internal sealed class ExportedTags(ExportFile file) : IDisposable
     public void CheckComplete(Func<string, bool> hasGap)
     {
         var (number, stream) = _unbalanced.InOrder().Select(each => each.Value)
-            .SelectMany(seen => seen.Tags.Where((tag, i) => seen.Lines[i] < seen.Lines.Max() && !hasGap(tag) && !_deleted.Contains(tag)),
-                (seen, tag) => (seen.Number, tag))
+            .SelectMany(seen => seen.Tags.Where((tag, i) => seen.Lines[i] < seen.Lines.Max() && !hasGap(tag)), (seen, tag) => (seen.Number, tag))
             .DefaultIfEmpty().MinBy(each => each.Number);
         if (stream is not null)
             throw file.ErrorAt(number,

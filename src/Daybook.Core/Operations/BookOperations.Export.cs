@@ -43,8 +43,9 @@ internal abstract partial class BookOperations
         var feeds = await FeedsAsync(withCopies, only, cancellationToken).ConfigureAwait(false);
         await CheckWholeAsync(default, withCopies ? null : warn, cancellationToken).ConfigureAwait(false);
         BookEvents? unfiltered = null;
-        return new BookExport(this, withCopies, TimersOfAsync)
-            .LinesAsync(new BookEvents(feeds).ReadAsync(cancellationToken), matches, warn, cancellationToken);
+        var deletions = withCopies ? await ReadDeletionsAsync(cancellationToken).ConfigureAwait(false) : new ExportedDeletions();
+        var events = new BookEvents(feeds).ReadAsync(cancellationToken).Select(deletions.Edit);
+        return new BookExport(this, withCopies, TimersOfAsync).LinesAsync(events, matches, warn, cancellationToken);
 
         async Task<TimerStates> TimersOfAsync(PartitionId partition)
         {
@@ -55,6 +56,10 @@ internal abstract partial class BookOperations
             return timers;
         }
     }
+
+    /// <summary>Only an export with copies needs them, and that is always read from the store.</summary>
+    protected virtual Task<ExportedDeletions> ReadDeletionsAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new ExportedDeletions());
 
     protected virtual Task<IAsyncEnumerable<string>> OpenTenantExportAsync(
         TenantScope scope, Func<RecordedEvent, bool> matches, DateTimeOffset? before, Action<string> warn,

@@ -30,7 +30,7 @@ public sealed class AggregateDeletionTests
         await book.SendAsync(new Give("ann", "nobody", 1), club.NewId(), new CommandOptions { CorrelationId = $"{Secret}" });
         await club.ReopenAsync();
         await club.PassAsync(5);
-        var others = await EventsAsync(club.Book, e => e.Stream != s_annOnly[0]);
+        var others = await EventsAsync(club.Book, e => e.Stream != s_annOnly[0] || e.Tags is not null);
         Assert.Contains(await club.SearchAsync(Digits), place => place.StartsWith("Heads", StringComparison.Ordinal));
 
         await club.Book.Admin.DeleteAggregatesAsync(s_annOnly);
@@ -69,10 +69,12 @@ public sealed class AggregateDeletionTests
             """
             Deletes member/ann. Events: 4. Snapshots: 0. Timers: 1. Rejections: 1.
             Stays: squad/red keeps its copies of the events of member/ann: 1.
+            Stays: Readers and projections still get the events that other aggregates keep.
             Stays: A unique value of member/ann becomes free. Its claim keeps its name, member.email/ann@example.org.
-            Stays: Other aggregates keep their side of shared commands, with the metadata and results of those.
-            Stays: The book keeps each aggregate's name, and the ids and times of its commands.
-            Stays: Earlier backups keep everything. Your projections keep their data unless they handle AggregateDeleted.
+            Stays: Other aggregates keep their side of shared commands, with its metadata. Their results may stay too.
+            Stays: The book keeps each aggregate's name, the ids and times of its commands, and those that recorded no event.
+            Stays: Your projections keep their data unless they handle AggregateDeleted.
+            Stays: Earlier backups keep everything, and so do read models that are paused or that no process runs any more.
             """.ReplaceLineEndings("\n"), report.ToString());
         Assert.Equal(heads, club.Book.Partitions.Select(each => each.Head));
         await club.AcceptAsync(club.North, new Reward("ann", 1));
@@ -166,7 +168,8 @@ public sealed class AggregateDeletionTests
         Assert.InRange(accepted, 1, 199);
         await club.ReopenAsync();
         Assert.Equal([accepted], await ClubBook.PointsAsync("bob", club.Book));
-        Assert.DoesNotContain(await club.Book.Streams.ReadAllAsync().ToListAsync(), e => e.Recorded.Stream == s_annOnly[0]);
+        Assert.DoesNotContain(await club.Book.Streams.ReadAllAsync().ToListAsync(),
+            e => e.Recorded.Stream == s_annOnly[0] && e.Recorded.Tags is null);
     });
 
     [Fact]
@@ -176,11 +179,36 @@ public sealed class AggregateDeletionTests
         await club.PassAsync(120);
         Assert.Contains(club.Book.Projections.Status, status => status.State == ProjectionState.Parked);
 
-        await club.Book.Admin.DeleteAggregatesAsync(s_annOnly);
+        await club.Book.Admin.DeleteAggregatesAsync([s_annOnly[0], new("squad/red")]);
 
         await club.PassAsync(5);
         Assert.All(club.Book.Projections.Status, status => Assert.Equal((ProjectionState.Running, 0), (status.State, status.Lag)));
     }, book => book.AddProjection<Failing, Squad>());
+
+    [Fact]
+    public void Truncation_passes_deleted_personal_data_and_leaves_no_replaced_timer_behind() => ClubBook.Run(async club =>
+    {
+        await club.AcceptAsync(club.Book, s_ann, s_bob, new Promise("ann", Secret, 5000), new Promise("ann", 1, 6000),
+            new Promise("bob", 2, 5000), new Promise("bob", 3, 6000), new Note("diary", "ann", "personal"));
+        await club.Book.Admin.DeleteAggregatesAsync([new("sheet/diary")]);
+        await club.ReopenAsync();
+        var ends = club.Book.Partitions.ToList();
+        await Task.WhenAll(Enumerable.Range(0, 5000).Select(i => club.Book.SendAsync(new Reward($"nobody{i}", 1), club.NewId()).AsTask()));
+        foreach (var status in ends)
+        {
+            club.Book.OwnerOf(status.Partition).DemandRecoveryPoint();
+            await club.PassAsync(5);
+            Assert.Equal(status.Head, await club.Book.TruncateAsync(status.Partition, status.Head!.Value));
+        }
+        Assert.Equal(4, await CountQueuedAsync());
+
+        await club.Book.Admin.DeleteAggregatesAsync(s_annOnly);
+
+        Assert.Equal(2, await CountQueuedAsync());
+
+        ValueTask<int> CountQueuedAsync() => club.Book.ReadModels.Opened().Sink.ReadModel(new TimerTable()).QueryAsync()
+            .CountAsync(row => row.Value.Command is not null);
+    }, book => book.Configure(options => options.CommandWindow = 1000));
 
     [Fact]
     public void Command_of_a_failed_timer_goes_with_the_aggregate_that_set_it() => ClubBook.Run(async club =>

@@ -72,7 +72,11 @@ public sealed class StoredDeletionTests : IDisposable
     public async Task Export_of_the_rest_can_be_imported_and_an_earlier_one_is_refused()
     {
         await using (var book = await At("data").OpenAsync())
+        {
             await SpreadAsync(book);
+            foreach (var key in "abcdef")
+                await book.SendAsync(new ShowBoth("ann", $"{key}"), new CommandId(Guid.NewGuid()), new() { CorrelationId = "pair" });
+        }
         await ToolAsync("export", "--book", _folder["data"], "--to", _folder["before"], "--copies");
         await using (var book = await At("data").OpenAsync())
             await book.Admin.DeleteAggregatesAsync([s_ann]);
@@ -86,6 +90,9 @@ public sealed class StoredDeletionTests : IDisposable
             Assert.Null((await copy.ReadAsync<Payer>("ann")).State);
             Assert.Equal(OtherCard, (await copy.ReadAsync<Payer>("bob")).State!.Card);
             Assert.Equal($"last paid with {Card}", (await copy.ReadAsync<Merchant>("inn")).State!.Note);
+            var events = await copy.Streams.ReadAllAsync(filter: new() { Types = ["cards.charged"] }).Select(e => e.Recorded).ToListAsync();
+            Assert.Single(events, e => e is { Stream.Value: "merchant/inn", Tags: null });
+            Assert.Equal(6, events.Count(e => e.Metadata.CorrelationId == "pair"));
         }
         Assert.NotEqual(0, code);
         await ExpectDeletedAsync("data");
@@ -121,7 +128,7 @@ public sealed class StoredDeletionTests : IDisposable
     }
 
     private DaybookBuilder At(string folder, int partitions = 2) => new DaybookBuilder().UseEmbedded(_folder[folder])
-        .AddHandlers(typeof(CardHandlers)).AddTimers().AddReaction<FraudCheck>()
+        .AddHandlers(typeof(CardHandlers)).AddHandlers(typeof(PairHandlers)).AddTimers().AddReaction<FraudCheck>()
         .Configure(options => (options.Partitions, options.SnapshotEvery) = (partitions, 2));
 
     private string[] Search(string value) =>
@@ -129,4 +136,12 @@ public sealed class StoredDeletionTests : IDisposable
         .. new LeakSearch(value).InFolder(_folder.Path).Places.Select(place => place["file ".Length..].Split('/', '.'))
             .Select(path => path[0] == "data" ? $"data/{path[1]}" : path[0]).Distinct(),
     ];
+
+    public sealed record ShowBoth(string Known, string Other);
+
+    public static class PairHandlers
+    {
+        public static Decision Handle(ShowBoth c, Payer known, Payer? other) =>
+            Decision.On(c.Known).Emit(new CardShown()).On(c.Other).Emit(new CardCharged(c.Other, $"shop {c.Other}", OtherCard, 1));
+    }
 }

@@ -29,14 +29,18 @@ internal static class TagCopies
         for (var i = 0; i < group.Count; i++)
         {
             var attributes = StoredEvent.Read(ref events).Attributes;
-            if (attributes.IsEmpty || attributes.Tags() is not [var own, _, ..] tags)
-                continue;
-            var name = stream.ToString();
-            var prefix = own == name ? "" : CategoryPrefix(name);
-            if (tags.FindAll(tag => tag.StartsWith(prefix, StringComparison.Ordinal)) is [var first, _, ..] seen && first == name)
-                (others ??= []).AddRange(seen.Skip(1));
+            if (!attributes.IsEmpty && RepresentedBy(stream.ToString(), attributes.Tags()) is [_, ..] represented)
+                (others ??= []).AddRange(represented);
         }
         return others;
+    }
+
+    /// <summary>The same for one event with some tags.</summary>
+    public static List<string> RepresentedBy(string stream, List<string> tags)
+    {
+        var prefix = tags is [var own, ..] && own == stream ? "" : CategoryPrefix(stream);
+        var seen = tags.FindAll(tag => tag.StartsWith(prefix, StringComparison.Ordinal));
+        return seen is [var first, .. var later] && first == stream ? later : [];
     }
 
     /// <summary>Makes a batch of events and copies, which are in the order of the journal.</summary>

@@ -28,7 +28,7 @@ internal sealed record ImportedBranch(PartitionId Partition, CommandHeader Heade
         var fingerprint = CommandFingerprint.Of(
             own[0].Stream, Array.ConvertAll(own, e => new EventData(e.Type, e.Data) { ContentType = e.ContentType }));
         List<ImportedBranch> branches = [.. streams.GroupBy(stream => map.Of(stream[0].Stream))
-            .Select(each => new ImportedBranch(each.Key, HeaderOf(each.First()[0].Metadata, fingerprint, now), [.. each]))
+            .Select(each => new ImportedBranch(each.Key, HeaderOf(MetadataOf(each), fingerprint, now), [.. each]))
             .OrderBy(branch => branch.Partition != (coordinator ?? map.Of(events[0].Stream))).ThenBy(branch => branch.Partition.Value)];
         if (coordinator is { } decider && branches[0].Partition != decider)
             branches.Insert(0, branches[0] with { Partition = decider, Streams = [] });
@@ -66,6 +66,10 @@ internal sealed record ImportedBranch(PartitionId Partition, CommandHeader Heade
 
     public static DaybookException Misplaced(long version, StreamHead head) => new(ErrorCode.VersionMismatch,
         $"Version {version} of stream '{head.Name}' does not follow version {head.Version}, which the book has. Import into a new book.");
+
+    /// <summary>The engine's events come last, because a deletion may have removed their metadata.</summary>
+    private static EventMetadata MetadataOf(IEnumerable<RecordedEvent[]> streams) =>
+        streams.SelectMany(events => events).OrderBy(e => EngineEvents.Has(e.Type)).First().Metadata;
 
     private static CommandHeader HeaderOf(EventMetadata metadata, ulong fingerprint, DateTimeOffset now)
     {

@@ -8,10 +8,13 @@ namespace Daybook.Core.Log;
 /// Takes the content of deleted aggregates out of journal records. Each event is replaced and none is dropped, because records are shared
 /// with other aggregates: their commits, ranks and links count the groups. So a journal is consistent however many ledgers are edited.
 /// </summary>
+/// <remarks>A tagged event stays if readers get it from this stream for an aggregate that is not deleted. It goes with the last of those.
+/// </remarks>
 /// <param name="streams">The aggregates, in a set with the ordinal comparer.</param>
+/// <param name="earlier">The aggregates of other deletions.</param>
 /// <param name="blank">What replaces each of their events. Readers must not see it.</param>
 /// <param name="replace">Returns the replacement of an event in a stream of the engine; null if it has nothing of the aggregates.</param>
-internal sealed class AggregateEditor(HashSet<string> streams, EventData blank, Func<EventData, EventData?> replace)
+internal sealed class AggregateEditor(HashSet<string> streams, Tombstones earlier, EventData blank, Func<EventData, EventData?> replace)
 {
     private readonly Func<EventData, EventData?> _toBlank = _ => blank;
 
@@ -20,6 +23,14 @@ internal sealed class AggregateEditor(HashSet<string> streams, EventData blank, 
     {
         Span<char> name = stackalloc char[StreamId.MaxLength];
         return streams.GetAlternateLookup<ReadOnlySpan<char>>().Contains(name[..StreamTable.Decode(stream, name)]);
+    }
+
+    /// <summary>Whether this or another deletion has a stream.</summary>
+    public bool IsDeleted(ReadOnlySpan<byte> stream)
+    {
+        Span<char> buffer = stackalloc char[StreamId.MaxLength];
+        ReadOnlySpan<char> name = buffer[..StreamTable.Decode(stream, buffer)];
+        return streams.GetAlternateLookup<ReadOnlySpan<char>>().Contains(name) || earlier.Has(name);
     }
 
     /// <summary>The aggregates that a rejection or conflict names.</summary>
@@ -98,27 +109,49 @@ internal sealed class AggregateEditor(HashSet<string> streams, EventData blank, 
     /// <summary>A record keeps its metadata and its result only if it has events of other aggregates.</summary>
     private void EditGroups(in JournalRecord record, RecordEncoder edited)
     {
-        var own = 0;
-        var isOfEngine = false;
+        var emptied = 0;
+        var mayChange = false;
         for (var groups = record.Groups; groups.Left > 0;)
         {
             var group = groups.Next();
-            own += Has(group.Stream) || IsOwnClaim(group) ? 1 : 0;
-            isOfEngine |= GroupEdit.IsOfEngine(group);
+            var isDeleted = IsDeleted(group.Stream);
+            emptied += (isDeleted ? !KeepsAny(group) : IsOwnClaim(group)) ? 1 : 0;
+            mayChange |= isDeleted || GroupEdit.IsOfEngine(group);
         }
-        if (own == 0 && !isOfEngine)
+        if (emptied == 0 && !mayChange)
             return;
-        if (own == record.Groups.Left)
+        if (emptied == record.Groups.Left)
             BeginBare(record, edited);
         else
             GroupEdit.Begin(edited, record, record.Command, record.Groups.Left);
         for (var groups = record.Groups; groups.Left > 0;)
         {
             var group = groups.Next();
-            GroupEdit.Copy(group, edited, Has(group.Stream) ? _toBlank : GroupEdit.IsOfEngine(group) ? replace : null);
+            if (IsDeleted(group.Stream))
+                GroupEdit.Copy(group, edited, _toBlank, KeptIn(Encoding.UTF8.GetString(group.Stream)));
+            else
+                GroupEdit.Copy(group, edited, GroupEdit.IsOfEngine(group) ? replace : null);
         }
         EventRanks.Write(edited, EventRanks.Of(record.Groups));
     }
+
+    private bool KeepsAny(in EventGroup group)
+    {
+        var keeps = KeptIn(Encoding.UTF8.GetString(group.Stream));
+        var events = new RecordDecoder(group.Events);
+        for (var i = 0; i < group.Count && !group.HasExpired; i++)
+        {
+            var stored = StoredEvent.Read(ref events);
+            if (keeps(stored.Attributes) && !Ascii.Equals(stored.Type, blank.Type))
+                return true;
+        }
+        return false;
+    }
+
+    /// <summary>Another deletion replaces its untagged events itself. It may not have found their timers yet.</summary>
+    private Predicate<EventAttributes> KeptIn(string stream) => attributes => attributes.Tags() is [_, _, ..] tags
+        ? TagCopies.RepresentedBy(stream, tags).Exists(other => !streams.Contains(other) && !earlier.Has(other))
+        : !streams.Contains(stream);
 
     private static void BeginBare(in JournalRecord record, RecordEncoder edited)
     {

@@ -29,8 +29,10 @@ internal static class GroupEdit
     /// <param name="group">The group.</param>
     /// <param name="edited">The new record.</param>
     /// <param name="replace">Returns the replacement of an event, or null to keep it. Without it, all are kept.</param>
+    /// <param name="keeps">Exempts the events with certain attributes from that.</param>
     /// <returns>Whether an event was replaced.</returns>
-    public static bool Copy(in EventGroup group, RecordEncoder edited, Func<EventData, EventData?>? replace)
+    public static bool Copy(
+        in EventGroup group, RecordEncoder edited, Func<EventData, EventData?>? replace, Predicate<EventAttributes>? keeps = null)
     {
         var place = EventGroup.Begin(edited, Encoding.UTF8.GetString(group.Stream), group.FirstVersion, group.Count, group.Previous);
         var events = new RecordDecoder(group.Events);
@@ -38,7 +40,8 @@ internal static class GroupEdit
         for (var i = 0; replace is not null && i < group.Count && !group.HasExpired; i++)
         {
             var start = events.Position;
-            if (replace(EventCodec.Read(ref events, out _)) is not { } other)
+            var stored = EventCodec.Read(ref events, out var attributes);
+            if (keeps?.Invoke(attributes) == true || replace(stored) is not { } other)
             {
                 edited.WriteRaw(events.Since(start));
                 continue;

@@ -25,6 +25,9 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     /// <summary>The tenants that are suspended or deleted.</summary>
     public ClosedTenants Tenants { get; } = new();
 
+    /// <summary>The aggregates that are deleted. Only a process that owns a partition reads them.</summary>
+    public Tombstones Tombstones { get; } = new();
+
     /// <summary>Changes when this process learns that stored events were redacted or deleted.</summary>
     public int Removals => Volatile.Read(ref _removals);
 

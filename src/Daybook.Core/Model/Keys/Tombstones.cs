@@ -22,6 +22,8 @@ internal sealed class Tombstones
 
     public bool Has(string stream) => _hasAny && _streams.ContainsKey(stream);
 
+    public bool Has(ReadOnlySpan<char> stream) => _hasAny && _streams.GetAlternateLookup<ReadOnlySpan<char>>().ContainsKey(stream);
+
     /// <summary>Whether the streams of a stored record were added.</summary>
     public bool Knows(string record) => _records.ContainsKey(record);
 

@@ -16,7 +16,9 @@ namespace Daybook.Core.Operations;
 /// <param name="scope">The tenant.</param>
 /// <param name="matches">Selects among the tenant's events.</param>
 /// <param name="before">Timers and erasures are exported as they were before this time; null for now.</param>
-internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<RecordedEvent, bool> matches, DateTimeOffset? before)
+/// <param name="deletions">The deleted aggregates.</param>
+internal sealed class TenantExport(
+    StoredBook book, TenantScope scope, Func<RecordedEvent, bool> matches, DateTimeOffset? before, ExportedDeletions deletions)
 {
     private static readonly RangeFilter s_ends = RangeFilter.Of(null, [EngineEvents.Ended], null, RangeTraits.None)!;
 
@@ -129,7 +131,7 @@ internal sealed class TenantExport(StoredBook book, TenantScope scope, Func<Reco
         {
             foreach (var recorded in record.Where(each => remains is not null && scope.Contains(each.Stream)))
                 (await remains!.AddAsync(recorded, cancellationToken).ConfigureAwait(false)).ForEach(line => AddAlone(line, waiting));
-            var events = record.Where(each => !Remains.Are(each)).ToList();
+            var events = record.Where(each => !Remains.Are(each)).Select(deletions.Edit).ToList();
             events.ForEach(recorded => Add(recorded, events.Count, shares.GetValueOrDefault(record.Key), waiting));
         }
         cursor.Shares!.Clear();

@@ -109,8 +109,12 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
         var group = await PartitionOfTenantAsync(cancellationToken).ConfigureAwait(false);
         if (group is null) // a transaction within one partition is never in doubt
             await CheckWholeAsync(scope, warn: null, cancellationToken).ConfigureAwait(false);
-        return new TenantExport(book, scope, matches, before).LinesAsync(exported, group, warn, cancellationToken);
+        var deletions = await ReadDeletionsAsync(cancellationToken).ConfigureAwait(false);
+        return new TenantExport(book, scope, matches, before, deletions).LinesAsync(exported, group, warn, cancellationToken);
     }
+
+    protected override Task<ExportedDeletions> ReadDeletionsAsync(CancellationToken cancellationToken) =>
+        ExportedDeletions.ReadAsync(book.Coordinator, cancellationToken);
 
     /// <summary>The partition that has all of <see cref="BookOperations.OnlyTenant"/>; null if there is none.</summary>
     private async Task<PartitionId?> PartitionOfTenantAsync(CancellationToken cancellationToken) => OnlyTenant is { } tenant

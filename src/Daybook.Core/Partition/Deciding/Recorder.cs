@@ -147,7 +147,7 @@ internal sealed class Recorder(PartitionContext context)
     public int Snapshot(
         StreamHead head, AggregateModel model, object? state, bool isOptional = false, int leastBytes = 0, int mostBytes = Unlimited)
     {
-        if (model.Dependency is { } dependency)
+        if (model.Dependency is { } dependency && !context.Tombstones.Has(head.Name))
             throw new DaybookException(ErrorCode.InvalidArgument, $"'{model.StateType}' {dependency.WhyNoSnapshot}");
         using var record = Begin(RecordKind.Snapshot);
         context.Watch.Enter(null);

@@ -74,7 +74,7 @@ internal sealed record PartitionServices
 
     public StreamGate Gate => Features.Find<StreamGate>() ?? StreamGate.Open;
 
-    public Tombstones Tombstones { get; } = new();
+    public Tombstones Tombstones => Models.Tombstones;
 
     /// <summary>Paces the partitions while another process owns the book; null if they do not follow its journals.</summary>
     public StandbyPace? Pace { get; init; }

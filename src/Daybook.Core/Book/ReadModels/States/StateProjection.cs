@@ -54,8 +54,11 @@ internal class StateProjection<TState>(ProjectionId id, CurrentModel models, Act
             return null;
         if (NoticeIn(projected) is EventRedacted)
             return (TState?)RedactedState.Of(projected.Recorded)!.Replace(document);
+        var context = ContextOf(aggregate, key, projected);
+        if (models.Tombstones.Has(context.Stream.Value))
+            return null; // only the events that it shared are left
         var kept = document is null ? null : Restore(aggregate.Form, document);
-        aggregate.TryFold(ref kept, projected.Body, ContextOf(aggregate, key, projected));
+        aggregate.TryFold(ref kept, projected.Body, context);
         if (kept is null)
             return null;
         var state = (TState)aggregate.Form.Open(kept)!;

@@ -18,13 +18,15 @@ internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalCont
 
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromSeconds(5));
 
-    private readonly DeletedContent _content = new(plan.Streams, context.Host.Services.Models.Now.Codec);
+    private readonly DeletedContent _content = new(plan.Streams, context.Host.Services.Models);
     private readonly string[] _own =
         Array.FindAll(plan.Streams, stream => context.Host.Partitions.Map.Of(new StreamId(stream)) == context.Partition);
 
     public override Version Level => BookLevels.V06;
 
     private RemovalHost Host => context.Host;
+
+    private Position Last => new(context.Partition, context.Owner.Feed.Head.Plus(-1));
 
     /// <summary>In this order: once the streams are closed and idle, the notices follow their last events, and no timer is added. The
     /// timers end before the events that name them are replaced.</summary>
@@ -38,13 +40,9 @@ internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalCont
         await DrainAsync(cancellationToken).ConfigureAwait(false);
         var timers = await DeletedTimers.FindAsync(context.Owner, Host.Services.Models.Now.Codec, _content.Has, cancellationToken)
             .ConfigureAwait(false);
-        var ends = timers.Queued.Chunk(TimersEnded.FewTimers).Select(some => ((object)new TimersEnded([.. some]), NameOf(some)));
         var notices = _own.Select(stream => ((object)new AggregateDeleted(stream, plan.User, plan.At), stream));
-        await RecordAsync(ends.Concat(notices), cancellationToken).ConfigureAwait(false);
+        await RecordAsync(EndsOf(timers.Queued).Concat(notices), cancellationToken).ConfigureAwait(false);
         await DeleteLettersAsync(cancellationToken).ConfigureAwait(false); // the next owner lists them anew
-
-        static string NameOf(EndedTimer[] timers) =>
-            string.Join(' ', timers.Select(each => string.Create(CultureInfo.InvariantCulture, $"{each.Timer:N}.{each.Version}")));
     }
 
     public override bool TryEdit(in JournalRecord record, RecordEncoder edited) => _content.Editor.TryEdit(record, edited);
@@ -58,12 +56,33 @@ internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalCont
     {
         if (_own.Length == 0)
             return;
-        var last = new Position(context.Partition, context.Owner.Feed.Head.Plus(-1));
-        await WaitForOrderedConsumersAsync(last.Offset, cancellationToken).ConfigureAwait(false);
+        await WaitForOrderedConsumersAsync(Last.Offset, cancellationToken).ConfigureAwait(false);
         await DeleteLettersAsync(cancellationToken).ConfigureAwait(false);
         ParkedConsumers.Retry(book.Running, context.Partition, parked => _content.Has(parked.Stream.Value));
-        if (Host.Sink is not null) // the purge must find the timers' rows deleted
-            await book.Running.WaitForAsync(TimerTable.Name, last, cancellationToken).ConfigureAwait(false);
+        if (Host.Sink is { } sink)
+            await ClearTimerTableAsync(sink, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static IEnumerable<(object Event, string Name)> EndsOf(IEnumerable<EndedTimer> timers) =>
+        from some in timers.Order().Chunk(TimersEnded.FewTimers)
+        let names = some.Select(each => string.Create(CultureInfo.InvariantCulture, $"{each.Timer:N}.{each.Version}"))
+        select ((object)new TimersEnded([.. some]), string.Join(' ', names));
+
+    /// <summary>The purge must find the timers' rows deleted. A truncation forgets cancelled timers, so only the table has those.</summary>
+    private async ValueTask ClearTimerTableAsync(Func<IProjectionSink> sink, CancellationToken cancellationToken)
+    {
+        await WaitForTableAsync().ConfigureAwait(false);
+        if (context.Owner.Journal.Manifest.Start.Value == 0)
+            return;
+        var queue = new TimerQueue(sink().ReadModel(new TimerTable()), context.Partition);
+        await foreach (var page in queue.PagesAsync(cancellationToken).ConfigureAwait(false))
+        {
+            var own = page.Where(row => row.Command is { } command && _content.IsOwn(row.Ended, command));
+            await RecordAsync(EndsOf(own.Select(row => row.Ended)), cancellationToken).ConfigureAwait(false);
+        }
+        await WaitForTableAsync().ConfigureAwait(false);
+
+        async Task WaitForTableAsync() => await book.Running.WaitForAsync(TimerTable.Name, Last, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask DrainAsync(CancellationToken cancellationToken)

@@ -9,11 +9,11 @@ internal sealed class DeletedContent
     private readonly HashSet<string> _streams;
     private readonly EventCodec _codec;
 
-    public DeletedContent(IEnumerable<string> streams, EventCodec codec)
+    public DeletedContent(IEnumerable<string> streams, CurrentModel models)
     {
         _streams = new(streams, StringComparer.Ordinal);
-        _codec = codec;
-        Editor = new AggregateEditor(_streams, codec.Encode(new EventDeleted()), Replace);
+        _codec = models.Now.Codec;
+        Editor = new AggregateEditor(_streams, models.Tombstones, _codec.Encode(new EventDeleted()), Replace);
     }
 
     public AggregateEditor Editor { get; }
@@ -33,8 +33,8 @@ internal sealed class DeletedContent
 
     private object Read(EventData stored) => _codec.ReadWithoutUpcasts(stored.Type, stored.Data.Span);
 
-    /// <summary>The event that set the timer may be replaced already, but the command's id follows from its stream.</summary>
-    private bool IsOwn(EndedTimer timer, StoredCommand command)
+    /// <summary>Whether one of the aggregates has set a timer. That event may be gone, but the command's id follows from it.</summary>
+    public bool IsOwn(EndedTimer timer, StoredCommand command)
     {
         if (!Guid.TryParse(command.CausationId, out var cause))
             return false;

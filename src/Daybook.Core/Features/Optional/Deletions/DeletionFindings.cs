@@ -25,15 +25,19 @@ internal sealed class DeletionFindings(Dictionary<TraceKey, long> found, TenantS
     {
         foreach (var key in Of(TraceKind.Copy).Where(key => key.Holder.Length == 0))
             yield return string.Create(CultureInfo.InvariantCulture, $"Further streams keep {found[key]} events of {Local(key.Stream)}.");
+        if (Of(TraceKind.Copy).Any())
+            yield return "Readers and projections still get the events that other aggregates keep.";
         foreach (var key in Of(TraceKind.Claim))
             yield return $"A unique value of {Local(key.Stream)} becomes free. Its claim keeps its name"
                 + (key.Holder.Length == 0 ? "." : $", {Local(key.Holder)}.");
         if (Of(TraceKind.SharedCommand).Any())
-            yield return "Other aggregates keep their side of shared commands, with the metadata and results of those.";
+            yield return "Other aggregates keep their side of shared commands, with its metadata. Their results may stay too.";
         if (Of(TraceKind.Truncation).Any())
-            yield return "The results of truncated commands stay for as long as their ids are remembered.";
-        yield return "The book keeps each aggregate's name, and the ids and times of its commands.";
-        yield return "Earlier backups keep everything. Your projections keep their data unless they handle AggregateDeleted.";
+            yield return "Truncated commands keep their results and metadata for as long as their ids are remembered. Copies and " +
+                "unique values from before the truncation stay too, and are not listed here.";
+        yield return "The book keeps each aggregate's name, the ids and times of its commands, and those that recorded no event.";
+        yield return "Your projections keep their data unless they handle AggregateDeleted.";
+        yield return "Earlier backups keep everything, and so do read models that are paused or that no process runs any more.";
     }
 
     private IEnumerable<TraceKey> Of(TraceKind kind) => found.Keys.Where(key => key.Kind == kind)

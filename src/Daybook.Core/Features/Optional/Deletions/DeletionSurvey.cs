@@ -40,7 +40,7 @@ internal sealed class DeletionSurvey(string[] streams, RemovalContext context)
     /// <summary>Further streams with copies are counted without their names.</summary>
     private const int MostHolders = 1000;
 
-    private readonly DeletedContent _content = new(streams, context.Host.Services.Models.Now.Codec);
+    private readonly DeletedContent _content = new(streams, context.Host.Services.Models);
     private int _holders;
 
     public Dictionary<TraceKey, long> Found { get; } = [];
@@ -86,9 +86,10 @@ internal sealed class DeletionSurvey(string[] streams, RemovalContext context)
             for (var groups = record.Groups; groups.Left > 0;)
             {
                 var group = groups.Next();
-                if (!_content.Editor.Has(group.Stream))
+                var isShared = record.Groups.Left > 1 || record.Step != TransactionStep.None;
+                if (!_content.Editor.IsDeleted(group.Stream))
                     SearchTags(group);
-                else if (record.Groups.Left > 1 || record.Step != TransactionStep.None)
+                else if (isShared && _content.Editor.Has(group.Stream))
                     Count(new(TraceKind.SharedCommand, Encoding.UTF8.GetString(group.Stream)));
             }
         }
