@@ -11,6 +11,9 @@ internal sealed class Campaign(SeededFault? fault = null)
     /// <summary>Whether its lives have an outbox. The relay changes the schedule, and so what a seed does.</summary>
     public bool HasOutbox { get; init; }
 
+    /// <summary>Whether every third life bills its orders in the book's order.</summary>
+    public bool MayBillInOrder { get; init; }
+
     /// <summary>How many rows were written to the outbox in the lives so far.</summary>
     public int Queued { get; private set; }
 
@@ -31,6 +34,7 @@ internal sealed class Campaign(SeededFault? fault = null)
     {
         var life = new Life(seed, _application, trace);
         life.Deployment.Outbox = HasOutbox ? new() : null;
+        life.Deployment.Outside.BillsInOrder = MayBillInOrder && seed % 3 == 1;
         life.Deployment.Launching = () => fault?.Strike(life);
         try
         {

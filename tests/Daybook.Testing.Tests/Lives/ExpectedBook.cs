@@ -45,6 +45,15 @@ internal sealed record ExpectedBook
     /// <summary>The projections that an operator has allowed to be incomplete in this book.</summary>
     public ImmutableHashSet<string> AcceptedGaps { get; set; } = [];
 
+    /// <summary>The consumers that are paused.</summary>
+    public ImmutableSortedSet<string> Paused { get; set; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
+    /// <summary>The calls that a rewind has previewed, and that have not been repeated yet.</summary>
+    public ImmutableHashSet<ReactionCall> ToRepeat { get; set; } = [];
+
+    /// <summary>The calls before the start of a rewind. Only another rewind or a new book may repeat them.</summary>
+    public ImmutableHashSet<ReactionCall> NotToRepeat { get; set; } = [];
+
     /// <summary>Notes that read models have to read old events again.</summary>
     public void ExpectRebuild() => MayHaveGaps |= HasLostEvents;
 
@@ -52,11 +61,11 @@ internal sealed record ExpectedBook
 
     public void AddMoment(DateTimeOffset time) => Moments = Moments.Add(new Moment(time, CopyOf(Features), Sent, History));
 
-    /// <summary>The model of a restore to an earlier moment. The application keeps its release.</summary>
+    /// <summary>The model of a restore to an earlier moment. The release and the pauses stay, but a rewind may be undone.</summary>
     public ExpectedBook At(Moment moment) => this with
     {
         Features = CopyOf(moment.Features), Sent = moment.Sent, History = moment.History,
-        Moments = Moments.FindAll(each => each.Time <= moment.Time),
+        Moments = Moments.FindAll(each => each.Time <= moment.Time), ToRepeat = [],
     };
 
     private static Feature[] CopyOf(Feature[] features) => Array.ConvertAll(features, feature => feature.Copy());

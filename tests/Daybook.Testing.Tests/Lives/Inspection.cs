@@ -7,7 +7,7 @@ internal sealed class Inspection(Life life)
 {
     /// <summary>Timers, reactions and the repair of a sink get half a minute. The book is compared again after each pause.</summary>
     private static readonly TimeSpan[] s_pauses = [.. new[] { 0.2, 1, 2, 4, 8, 16 }.Select(TimeSpan.FromSeconds)];
-    private static readonly string[] s_needOutside = ["reaction:billing", "reaction:movements"];
+    private static readonly string[] s_needOutside = [Billing.Name, Topic.Outlet];
 
     private readonly List<Difference> _differences = [];
     private readonly List<(string Projection, Func<Task> Compare)> _documents = [];
@@ -62,10 +62,14 @@ internal sealed class Inspection(Life life)
             _differences.Add(new Difference(subject, _scope.Tenant is null ? name : $"{name} in {_scope}", expected, found));
     }
 
-    /// <summary>Compares the steps of a saga. During an outage the last ones may be missing.</summary>
+    /// <summary>Whether a consumer is paused, or needs a service that is down.</summary>
+    public bool IsHeldUp(string consumer) =>
+        life.Expected.Paused.Contains(consumer) || (Outside.HasOutage && s_needOutside.Contains(consumer));
+
+    /// <summary>Compares the steps of a saga. While billing is held up, the last ones may be missing.</summary>
     public void ExpectSteps(string subject, string name, string expected, string? found)
     {
-        if (!Outside.HasOutage || !expected.StartsWith(found ?? "", StringComparison.Ordinal))
+        if (!IsHeldUp(Billing.Name) || !expected.StartsWith(found ?? "", StringComparison.Ordinal))
             Expect(subject, name, expected, found);
     }
 
@@ -92,6 +96,7 @@ internal sealed class Inspection(Life life)
         try
         {
             await life.Clients.SubscribeAsync();
+            await life.Pauses.CompareAsync(inspection);
             foreach (var feature in life.Expected.Features)
                 await feature.CompareAsync(inspection);
             if (life.Deployment.Outbox is { } outbox)
@@ -114,7 +119,7 @@ internal sealed class Inspection(Life life)
         }
         foreach (var status in inspection.Book.Projections.Status.Where(status => !inspection.IsFine(status)))
         {
-            inspection.Expect("status", $"of {status.Projection.Name} on {status.Partition}", "caught up",
+            inspection.Expect("status", $"of {status.Projection.Name} on {status.Partition}", "caught up or paused",
                 $"{status.State} at {status.Checkpoint} of {status.Head}: {status.Error}");
         }
         return inspection;
@@ -135,9 +140,13 @@ internal sealed class Inspection(Life life)
     private IReadModel<TDocument> ReadModel<TDocument>()
         where TDocument : class => _scope.In(Book) is TenantBook tenant ? tenant.ReadModel<TDocument>() : Book.ReadModel<TDocument>();
 
-    private bool IsFine(ProjectionStatus status) => status is { State: ProjectionState.Running, Lag: 0, Error: null }
-        || (Outside.HasOutage && status.State == ProjectionState.Retrying && s_needOutside.Contains(status.Projection.Name))
-        || IsExcused(status);
+    private bool IsFine(ProjectionStatus status) => IsExcused(status) || (life.Expected.Paused.Contains(status.Projection.Name)
+        ? status.State == ProjectionState.Paused
+        : status is { State: ProjectionState.Running, Lag: 0, Error: null } || IsWaitingForOutside(status));
+
+    /// <summary>An ordered reaction retries in one partition, and waits in the others.</summary>
+    private bool IsWaitingForOutside(ProjectionStatus status) => IsHeldUp(status.Projection.Name)
+        && (status.State == ProjectionState.Retrying || (Outside.BillsInOrder && status.Projection.Name == Billing.Name));
 
     /// <summary>A read model of the application may lack events that the book has lost, if it says so.</summary>
     private bool IsExcused(ProjectionStatus status) =>
@@ -147,7 +156,7 @@ internal sealed class Inspection(Life life)
     {
         foreach (var documents in _documents.GroupBy(each => each.Projection, each => each.Compare))
         {
-            if (!await IsCompleteAsync(documents.Key) || life.Expected.AcceptedGaps.Contains(documents.Key))
+            if (IsHeldUp(documents.Key) || !await IsCompleteAsync(documents.Key) || life.Expected.AcceptedGaps.Contains(documents.Key))
                 continue;
             foreach (var compare in documents)
                 await compare();

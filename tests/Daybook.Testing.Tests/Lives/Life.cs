@@ -24,6 +24,8 @@ internal sealed class Life
         Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease), Level = level };
         (Application, Clients, Rush) = (application, new Clients(this), new Rush(this));
         Past = new AsOfAudit(this);
+        Pauses = new PauseAudit(this);
+        Deployment.Outside.Called = Pauses.Note;
     }
 
     public Application Application { get; }
@@ -39,6 +41,8 @@ internal sealed class Life
     public AsOfAudit Past { get; }
 
     public Followers Followers => field ??= new(this);
+
+    public PauseAudit Pauses { get; }
 
     public LifeLog Log { get; }
 
@@ -79,7 +83,7 @@ internal sealed class Life
             });
         }
         (Current, Deployment.Outside.HasOutage) = (null, false);
-        await CheckedAsync(() => Task.CompletedTask);
+        await CheckedAsync(() => new Pauses(this).ResumeAllAsync(_ => true));
         await (afterwards?.Invoke() ?? Task.CompletedTask);
     });
 
@@ -106,6 +110,7 @@ internal sealed class Life
         (Deployment.Site, Deployment.Outside.Topic) = (site, new Topic(Deployment.Outside));
         ReplaceSink();
         Expected.AcceptedGaps = [];
+        Expected.NotToRepeat = [];
         return Deployment.StartAsync(Expected.Release);
     }
 

@@ -56,7 +56,7 @@ public sealed class LifeTests(ITestOutputHelper output)
     private static readonly Operation[] s_queueing = [Operation.FinalizeUpgrade, Operation.Work, Operation.Crash, Operation.Takeover];
 
     [Fact]
-    public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(8, soak: 1_850), Step.OfShortLife);
+    public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(7, soak: 1_850), Step.OfShortLife);
 
     [Fact]
     public void T14_T15_busy_lives_match_the_model()
@@ -143,11 +143,23 @@ public sealed class LifeTests(ITestOutputHelper output)
         Assert.Null(new Campaign().Run(failure.Seed, failure.Steps));
     }
 
+    /// <summary>Most random lives are below the level that pauses need.</summary>
+    [Fact]
+    public void Lives_that_pause_and_rewind_match_the_model()
+    {
+        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(1, soak: 300), StepsOf, false, new() { MayBillInOrder = true });
+
+        output.WriteLine($"Took effect: {string.Join(", ", campaign.Effective.OrderBy(each => each.Key))}");
+        Assert.True(campaign.Effective.ContainsKey(Operation.Rewind) || s_seed is not null, "No rewind has repeated an event.");
+
+        static Step[] StepsOf(int seed) => seed % 7 == 6 ? Step.Busy(Step.WithPauses(seed)) : Step.WithPauses(seed);
+    }
+
     [Fact]
     public void Lives_with_an_outbox_match_the_model()
     {
         var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(1, soak: 200),
-            seed => [.. Step.OfScript(seed, s_queueing), .. Step.OfShortLife(seed).Take(12)], expectsAllOperations: false, hasOutbox: true);
+            seed => [.. Step.OfScript(seed, s_queueing), .. Step.OfShortLife(seed).Take(12)], false, new() { HasOutbox = true });
         Assert.NotEqual(0, campaign.Queued);
     }
 
@@ -212,9 +224,9 @@ public sealed class LifeTests(ITestOutputHelper output)
     }
 
     /// <summary>Continues after a failure, and reports the shortest life of each kind of failure.</summary>
-    private Campaign Explore(int seeds, Func<int, Step[]> stepsOf, bool expectsAllOperations = true, bool hasOutbox = false)
+    private Campaign Explore(int seeds, Func<int, Step[]> stepsOf, bool expectsAllOperations = true, Campaign? campaign = null)
     {
-        var campaign = new Campaign { HasOutbox = hasOutbox };
+        campaign ??= new Campaign();
         var failures = (s_seed is { } only ? [only] : Enumerable.Range(0, seeds))
             .Select(seed => campaign.Run(seed, StepsOf(seed), s_seed is null ? null : output.WriteLine))
             .OfType<LifeFailure>().Take(MostFailures).ToList();

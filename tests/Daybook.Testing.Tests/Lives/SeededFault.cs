@@ -55,6 +55,19 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         {
             Script = [Operation.FinalizeUpgrade, Operation.DeleteAggregates],
         },
+        ["a takeover ignores a pause"] = During(Operation.Takeover, PauseAudit.Delivery, ErasePauses) with
+        {
+            Script = [Operation.FinalizeUpgrade, Operation.Pause, Operation.Work, Operation.Takeover],
+        },
+        ["a sink's checkpoint undoes a rewind"] = During(Operation.Restart, PauseAudit.Repetition, ForgetRepeatsUntil) with
+        {
+            Script = [Operation.FinalizeUpgrade, Operation.Work, Operation.Rewind, Operation.Restart],
+        },
+        ["a rewound reaction pays again"] = new(Operation.Rewind, "payment", life =>
+            life.Deployment.Outside.ReservingStep = () => life.Effective.Contains(Operation.Rewind) ? "again" : "reserve")
+        {
+            Script = [Operation.FinalizeUpgrade, Operation.Work, Operation.Rewind],
+        },
         ["a tenant's alarms are set for another"] = new(Operation.Wait, "alarm", MisdirectAlarms),
         ["the ids of a tenant's orders are not scoped"] = new(Operation.Work, nameof(DaybookException), ShareIdsOfOrders),
     };
@@ -125,6 +138,20 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         var records = life.Deployment.Site.Records;
         foreach (var key in Done(records.ListAsync(prefix)).Where(key => key.StartsWith($"{prefix}/{name}", StringComparison.Ordinal)))
             records.DeleteAsync(key, Done(records.ReadAsync(key))!.Version).AsTask().GetAwaiter().GetResult();
+    }
+
+    private static void ErasePauses(Life life)
+    {
+        var records = life.Deployment.Site.Records;
+        if (Done(records.ReadAsync(BookKeys.Pauses)) is { } record)
+            records.DeleteAsync(record.Key, record.Version).AsTask().GetAwaiter().GetResult();
+    }
+
+    private static void ForgetRepeatsUntil(Life life)
+    {
+        var records = life.Deployment.Site.Records;
+        foreach (var record in Done(records.ListAsync(BookKeys.Reactions)).Select(key => Done(records.ReadAsync(key))!))
+            Done(records.UpdateAsync(record.Key, (ProgressState.Parse(record) with { RepeatsUntil = null }).ToBytes(), record.Version));
     }
 
     private static void FinishRemovalEarly(Life life)

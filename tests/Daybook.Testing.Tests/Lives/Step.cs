@@ -33,6 +33,9 @@ internal enum Operation
     Redact,
     DeleteTenant,
     DeleteAggregates,
+    Pause,
+    Resume,
+    Rewind,
 }
 
 /// <summary>What can happen to a real database. Only lives in PostgreSQL have these.</summary>
@@ -81,6 +84,19 @@ internal readonly record struct Step(Operation Operation, int Seed)
             .. incidents.SelectMany((incident, i) => steps[(4 * i)..(4 * i + 4)].Concat(
                 [new Step(Operation.Offload, 0), new Step(Operation.Work, random.Next(10_000)) { Incident = incident }])),
             .. steps[16..], .. OfScript(seed, [Operation.Backup, Operation.Restore]),
+        ];
+    }
+
+    /// <summary>A short life in which most other operations meet a pause or a rewind.</summary>
+    public static Step[] WithPauses(int seed)
+    {
+        var random = new Random(Life.Spread(~seed));
+        Operation[] pausing = [Operation.Pause, Operation.Pause, Operation.Rewind, Operation.Rewind, Operation.Resume];
+        return
+        [
+            .. OfScript(seed, [Operation.Work, Operation.FinalizeUpgrade, Operation.Work]),
+            .. Endless(random, Enum.GetValues<Operation>()).Take(15).Chunk(3)
+                .SelectMany(steps => steps.Prepend(new Step(pausing[random.Next(pausing.Length)], random.Next(10_000)))),
         ];
     }
 

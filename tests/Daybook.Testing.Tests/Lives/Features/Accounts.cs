@@ -126,7 +126,7 @@ internal sealed class Accounts : Feature
         Trial.Compare(inspection, _movements.Count);
         var outside = inspection.Outside;
         inspection.Expect("outlet", "duplicates", "", string.Join(' ', outside.Topic.Duplicates));
-        if (!outside.HasOutage)
+        if (!inspection.IsHeldUp(Topic.Outlet))
             inspection.Expect("outlet", "missing", "", Missing(outside.Effects.Published));
         inspection.Expect("subscription", "missing", "", Missing(outside.Effects.Received));
     }

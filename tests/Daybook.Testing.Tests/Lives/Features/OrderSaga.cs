@@ -52,12 +52,15 @@ public static class OrderHandlers
 
 /// <summary>Leads the saga. It sends a command before it calls the payment service, so each retry sends that command again.</summary>
 [Reaction("billing")]
-internal sealed class Billing(Outside outside) : IReaction
+internal class Billing(Outside outside) : IReaction
 {
+    public const string Name = "reaction:billing";
+
     public bool Concerns(ProjectedEvent projected) => projected.Body is Placed or Advanced { Step: "cancelled" };
 
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {
+        outside.Called(Name, context.Recorded);
         if (context.Event is not Placed placed)
         {
             await context.SendAsync(new Post(((Advanced)context.Event).Order, "released"), cancellationToken: cancellationToken);
@@ -70,10 +73,15 @@ internal sealed class Billing(Outside outside) : IReaction
     }
 }
 
+[Reaction("billing", InOrder = true)]
+internal sealed class OrderedBilling(Outside outside) : Billing(outside);
+
 /// <summary>Mails a receipt for each order, from release 2 on. An address that keeps failing becomes a dead letter.</summary>
 [Reaction("receipts")]
 internal sealed class Receipts(Outside outside) : IReaction
 {
+    public const string Name = "reaction:receipts";
+
     public RetryPolicy Retry { get; } = new() { MaxAttempts = 2, FirstDelay = TimeSpan.FromMilliseconds(5), Then = GiveUp.DeadLetter };
 
     public int Concurrency => 4;
@@ -82,6 +90,7 @@ internal sealed class Receipts(Outside outside) : IReaction
 
     public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {
+        outside.Called(Name, context.Recorded);
         outside.Mail(new Scope(context.Recorded.Metadata.Tenant), (Placed)context.Event);
         return ValueTask.CompletedTask;
     }

@@ -15,7 +15,7 @@ internal sealed class Orders(Scope scope) : Feature
 
     public override void AddConsumers(DaybookBuilder book, int release, Outside outside)
     {
-        book.AddReaction<Billing>();
+        _ = outside.BillsInOrder ? book.AddReaction<OrderedBilling>() : book.AddReaction<Billing>();
         if (release >= 2)
             book.AddReaction<Receipts>();
     }
@@ -35,6 +35,11 @@ internal sealed class Orders(Scope scope) : Feature
     /// receipts are not compared.</summary>
     public void Repartitioned() => _orders = _orders.ConvertAll(each => each.Receipt == NoReceipt ? (each.Order, null) : each);
 
+    /// <summary>A rewind can mail orders from before the reaction's start, and fail again for an address whose letter was replayed.
+    /// Those receipts are not compared.</summary>
+    public void Rewound() => _orders = _orders.ConvertAll(each =>
+        each is (_, NoReceipt) or ({ AddressWorks: false }, Mailed) ? (each.Order, null) : each);
+
     public override async Task CompareAsync(Inspection inspection)
     {
         var letters = (await inspection.Book.DeadLetters.ListAsync())
@@ -46,7 +51,8 @@ internal sealed class Orders(Scope scope) : Feature
             await CompareAsync(inspection, order);
             var stored = scope.Stored(order.Order);
             var found = letters.Remove($"order/{stored}") ? DeadLetter : effects.Mailed.Contains(stored) ? Mailed : NoReceipt;
-            inspection.Expect("receipt", order.Order, receipt ?? found, found);
+            if (found != NoReceipt || !inspection.IsHeldUp(Receipts.Name))
+                inspection.Expect("receipt", order.Order, receipt ?? found, found);
         }
         inspection.Expect("receipt", "dead letters without an order", "", string.Join(' ', letters));
     }

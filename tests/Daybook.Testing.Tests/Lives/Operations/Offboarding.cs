@@ -20,8 +20,8 @@ internal sealed class Offboarding(Life life)
     private BookAdmin Admin => Deployment.Book.Admin;
 
     /// <param name="random">Makes the choices.</param>
-    /// <param name="acceptGaps">Lets incomplete read models continue, which the deletion waits for.</param>
-    public async Task<bool> RunAsync(Random random, Func<Task<bool>> acceptGaps)
+    /// <param name="unblock">Gets an error, and lets the incomplete or paused read models continue that the deletion waits for.</param>
+    public async Task<bool> RunAsync(Random random, Func<string, Task<bool>> unblock)
     {
         await _guest.VisitAsync(random);
         if (!life.Expected.HasIndex)
@@ -37,7 +37,7 @@ internal sealed class Offboarding(Life life)
         await DeleteAsync(random);
         while ((await StatusAsync()) is not { State: TenantState.Deleted } and var status)
         {
-            if (status?.Error is { } error && !await acceptGaps())
+            if (status?.Error is { } error && !await unblock(error))
                 life.Log.Note($"  stuck at {status.Step}: {error}");
             await Deployment.PauseAsync(s_look);
         }
@@ -49,7 +49,11 @@ internal sealed class Offboarding(Life life)
 
     private async Task SuspendAsync()
     {
-        await Task.WhenAll(_guest.InsistAsync(), Admin.SuspendTenantAsync(_guest.Name).AsTask());
+        var insisting = _guest.InsistAsync();
+        var suspending = Admin.SuspendTenantAsync(_guest.Name).AsTask();
+        await Task.WhenAll(insisting, life.Expected.Paused.Any(Pauses.IsReaction)
+            ? new Pauses(life).ExpectRefusalAsync("has been paused", () => suspending, ErrorCode.Unavailable)
+            : suspending);
         Expect("command while suspended", $"{ErrorCode.TenantSuspended}", await _guest.KnockAsync());
     }
 

@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using Daybook.Reactions;
 
 namespace Daybook.Testing.Tests.Lives;
 
@@ -12,6 +13,7 @@ internal sealed class Operator(Life life)
     private readonly Imports _imports = new(life);
     private readonly Offboarding _offboarding = new(life);
     private readonly Deletions _deletions = new(life);
+    private readonly Pauses _pauses = new(life);
 
     private Deployment Deployment => life.Deployment;
 
@@ -45,16 +47,19 @@ internal sealed class Operator(Life life)
             Operation.Clone => Always(_copies.RestoreAsync(random, asClone: true)),
             Operation.Promote => Always(_copies.PromoteAsync(random)),
             Operation.Repartition => _repartitions.RunAsync(random, step.Partitions),
-            Operation.Truncate => _cleanup.TruncateAsync(random, life.Expected.Release),
-            Operation.TruncateWithoutHandlers => _cleanup.TruncateAsync(random, Application.NoRelease),
-            Operation.Expire => _cleanup.ExpireAsync(random),
+            Operation.Truncate => life.Pauses.GuardAsync(() => _cleanup.TruncateAsync(random, life.Expected.Release)),
+            Operation.TruncateWithoutHandlers => life.Pauses.GuardAsync(() => _cleanup.TruncateAsync(random, Application.NoRelease)),
+            Operation.Expire => life.Pauses.GuardAsync(() => _cleanup.ExpireAsync(random)),
             Operation.Offload => _cleanup.OffloadAsync(),
             Operation.LoseBrokerTail => LoseBrokerTailAsync(random),
             Operation.FinalizeUpgrade => new Levels(life).FinalizeAsync(random),
             Operation.Import => Always(_imports.RunAsync(random)),
             Operation.Redact => new Redactions(life).RunAsync(random),
-            Operation.DeleteTenant => _offboarding.RunAsync(random, AcceptGapsAsync),
+            Operation.DeleteTenant => _offboarding.RunAsync(random, UnblockAsync),
             Operation.DeleteAggregates => _deletions.RunAsync(random),
+            Operation.Pause => _pauses.PauseAnyAsync(random),
+            Operation.Resume => _pauses.ResumeAnyAsync(random),
+            Operation.Rewind => new Rewinds(life).RunAsync(random),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
         };
     }
@@ -116,7 +121,7 @@ internal sealed class Operator(Life life)
     /// </summary>
     private async Task<bool> LoseBrokerTailAsync(Random random)
     {
-        if (Deployment.Outside.HasOutage)
+        if (Deployment.Outside.HasOutage || life.Expected.Paused.Contains(Topic.Outlet))
             return false;
         var lost = 0;
         foreach (var status in Deployment.Book.Partitions)
@@ -128,6 +133,10 @@ internal sealed class Operator(Life life)
         await (random.Next(2) == 0 ? _processes.RestartAsync(random) : _processes.CrashAsync(random));
         return lost > 0;
     }
+
+    private Task<bool> UnblockAsync(string error) => error.Contains("has been paused", StringComparison.Ordinal)
+        ? _pauses.ResumeAllAsync(name => !Pauses.IsReaction(name))
+        : AcceptGapsAsync();
 
     /// <summary>Lets incomplete read models continue, which also lets the book delete events again.</summary>
     private async Task<bool> AcceptGapsAsync()
@@ -146,9 +155,17 @@ internal sealed class Operator(Life life)
         var letters = await Deployment.Book.DeadLetters.ListAsync();
         Deployment.Outside.DeliversAllMail = true;
         foreach (var letter in letters)
-            await Deployment.Book.DeadLetters.ReplayAsync(letter.Reaction, letter.Stream, letter.Version);
+        {
+            await (life.Expected.Paused.Contains($"reaction:{letter.Reaction}")
+                ? _pauses.ExpectRefusalAsync("has been paused", () => ReplayAsync(letter))
+                : ReplayAsync(letter));
+        }
         Deployment.Outside.DeliversAllMail = false;
-        life.Expected.Orders.ForEach(orders => orders.Replayed());
+        if (!life.Expected.Paused.Contains(Receipts.Name))
+            life.Expected.Orders.ForEach(orders => orders.Replayed());
         return await life.Followers.ReplayParkedAsync() || letters.Count > 0;
+
+        async Task ReplayAsync(DeadLetter letter) =>
+            await Deployment.Book.DeadLetters.ReplayAsync(letter.Reaction, letter.Stream, letter.Version);
     }
 }

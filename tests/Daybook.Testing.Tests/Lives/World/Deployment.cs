@@ -82,6 +82,7 @@ internal sealed class Deployment
     {
         Launching?.Invoke();
         var sink = Sink;
+        sink.Applying = projection => Outside.Called(projection, null);
         var book = _application.Register(release, machine: _launched++ % 2, Outside)
             .UseProjectionSink(_ => sink.OpenAsync())
             .ConfigureProjections(options => options with

@@ -74,6 +74,7 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
     /// <summary>Uses the fold of the real sinks, which separates the documents of tenants.</summary>
     private LossySink.Contents Fold(ProjectionBatch batch, JournalOffset checkpoint)
     {
+        sink.Applying?.Invoke(Projection.Name);
         var (documents, fold) = (Documents, new DocumentFold<TDocument>(Projection, projection, s_form));
         foreach (var slot in fold.Plan(batch, checkpoint))
             slot.Load((TDocument?)documents.GetValueOrDefault(slot.Key));

@@ -15,6 +15,9 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
     /// <summary>For a seeded fault: the projection whose checkpoints survive a rewind, so that nobody can notice the loss.</summary>
     public string? HidesLossOf { get; set; }
 
+    /// <summary>Is told the name of each projection that applies a batch.</summary>
+    public Action<string>? Applying { get; set; }
+
     /// <summary>Whether it has ever gone back.</summary>
     public bool WasRewound { get; private set; }
 

@@ -37,6 +37,12 @@ internal sealed class Outside : IServiceProvider
     /// <summary>The saga derives the id of its first command from this. Only a seeded fault changes it.</summary>
     public Func<string> ReservingStep { get; set; } = () => "reserve";
 
+    /// <summary>Whether billing gets its events in the book's order.</summary>
+    public bool BillsInOrder { get; set; }
+
+    /// <summary>Is told of each call of a consumer. See <see cref="PauseAudit.Note"/>.</summary>
+    public Action<string, RecordedEvent?> Called { get; set; } = (_, _) => { };
+
     /// <summary>Whether the digests use the edition, which needs a book at level 0.5.0.</summary>
     public bool HasStrictDigests { get; set; }
 

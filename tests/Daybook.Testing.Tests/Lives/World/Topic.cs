@@ -5,6 +5,8 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>A broker's topic in memory. As with NATS, a publisher fails once another one has appended to its partition.</summary>
 internal sealed class Topic(Outside outside) : IBroker
 {
+    public const string Outlet = "reaction:movements";
+
     private readonly Dictionary<PartitionId, List<OutgoingMessage>> _logs = [];
 
     /// <summary>The keys that it has more than once.</summary>
@@ -13,6 +15,7 @@ internal sealed class Topic(Outside outside) : IBroker
 
     public ValueTask<IPublisher> ClaimAsync(Producer producer, CancellationToken cancellationToken = default)
     {
+        outside.Called(Outlet, null);
         if (outside.HasOutage)
             throw Unavailable();
         _logs.TryAdd(producer.Partition, []);
@@ -46,6 +49,7 @@ internal sealed class Topic(Outside outside) : IBroker
 
         public ValueTask PublishAsync(IReadOnlyList<OutgoingMessage> messages, CancellationToken cancellationToken = default)
         {
+            outside.Called(Outlet, null);
             if (outside.HasOutage || log.Count != _expected)
                 throw Unavailable();
             log.AddRange(messages);
