@@ -81,7 +81,7 @@ public sealed class MovedLeadTests(SharedPostgres postgres)
         public static Decision Handle(Knock command, Door? door) => Decision.Emit(new Knocked(command.Door));
     }
 
-    private abstract class Knocks : IDocumentProjection<Knocked>
+    internal abstract class Knocks : IDocumentProjection<Knocked>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => [projected.Recorded.Stream.Value];
 
