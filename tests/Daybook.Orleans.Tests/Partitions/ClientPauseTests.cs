@@ -44,8 +44,8 @@ public sealed class ClientPauseTests(ITestOutputHelper output) : ClusterTest(out
 
         async Task<Position> FillAsync(int first, int count)
         {
-            var filling = Enumerable.Range(first, count).Select(i => book.SettleAsync(new Fill($"p{i}", i), CommandId.From("fill", $"{i}")));
-            return Assert.IsType<Outcome.Accepted>((await Task.WhenAll(filling))[0]).Position;
+            var sent = Enumerable.Range(first, count).Select(i => book.SettleAsync(new Fill($"p{i}", i), CommandId.From("fill", $"{i}")));
+            return Assert.IsType<Outcome.Accepted>((await Task.WhenAll(sent))[0]).Position;
         }
     }
 

@@ -6,7 +6,7 @@ namespace Daybook.Testing.Tests.Lives;
 /// earlier ones.</summary>
 internal sealed class PauseAudit(Life life)
 {
-    public const string Delivery = "delivery", Repetition = "repetition";
+    public const string Delivery = "delivery", Repetition = "repetition", Retention = "retention";
 
     private readonly List<string> _duringPause = [];
     private readonly List<string> _beforeRewind = [];
@@ -20,7 +20,7 @@ internal sealed class PauseAudit(Life life)
     {
         if (Expected.Paused.Contains(consumer))
             _duringPause.Add(consumer);
-        if (recorded is null)
+        if (recorded is null || life.Deployment.Outside.DeliversAllMail) // a dead letter is replayed
             return;
         var call = ReactionCall.Of(consumer, recorded);
         Expected.ToRepeat = Expected.ToRepeat.Remove(call);
@@ -54,7 +54,7 @@ internal sealed class PauseAudit(Life life)
         var isEffective = await operation();
         var lost = held.Select(Digest.NameOf).Except((await KeptAsync()).Select(Digest.NameOf)).ToList();
         return lost.Count == 0 ? isEffective
-            : throw new DifferenceException([new Difference("pause", "has lost events", "", string.Join(", ", lost))]);
+            : throw new DifferenceException([new Difference(Retention, "has passed a pause at", "", string.Join(", ", lost))]);
 
         static bool IsAhead(Position position, ProjectionStatus status) =>
             position.Partition == status.Partition && position.Offset >= status.Checkpoint;

@@ -59,6 +59,14 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         {
             Script = [Operation.FinalizeUpgrade, Operation.Pause, Operation.Work, Operation.Takeover],
         },
+        ["truncation passes a pause"] = During(Operation.TruncateWithoutHandlers, PauseAudit.Retention, life =>
+        {
+            Erase(life, BookKeys.Shapes, "");
+            ErasePauses(life);
+        }) with
+        {
+            Script = [Operation.FinalizeUpgrade, Operation.Pause, Operation.Work, Operation.TruncateWithoutHandlers],
+        },
         ["a sink's checkpoint undoes a rewind"] = During(Operation.Restart, PauseAudit.Repetition, ForgetRepeatsUntil) with
         {
             Script = [Operation.FinalizeUpgrade, Operation.Work, Operation.Rewind, Operation.Restart],
