@@ -49,6 +49,20 @@ public sealed class PauseTests
     });
 
     [Fact]
+    public void Paused_projection_holds_back_retention_in_a_program_that_does_not_run_it() => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync();
+        await book.OrderAsync(1);
+        await PauseRecord.AddAsync(book.Records, new("totals", book.Book.Time.GetUtcNow(), null), default);
+        await book.OpenAsync();
+
+        await AssertRefusedAsync(ErrorCode.InvalidArgument, "ResumeConsumerAsync(\"totals\")", book.SettleAsync);
+
+        await book.Book.Admin.ResumeConsumerAsync("totals");
+        await book.SettleAsync();
+    });
+
+    [Fact]
     public void Pause_ends_the_retries_of_a_failing_event() => ProgressBook.Run(async book =>
     {
         await book.OpenAsync();

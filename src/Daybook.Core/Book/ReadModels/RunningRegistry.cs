@@ -134,6 +134,7 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
         {
             var holding = expiry is null ? ConsumerTraits.IsRegistered : ConsumerTraits.HoldsExpiry;
             var running = await RunningAsync(ConsumerTraits.IsRegistered, partition, token).ConfigureAwait(false);
+            RequirePausedProjections(running);
             await SettleAsync(holding, new(partition, next.Plus(-1)), token).ConfigureAwait(false);
             running.Add(FailedTimers.Id); // its events never expire, and the TimerCarrier checks a cut for them
             await RequireReactionsAsync(partition, next, running, token).ConfigureAwait(false);
@@ -165,6 +166,16 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
             if (plan.Time.GetTimestamp() == before) // a test has stopped the clock
                 Subscriber.SaveNow(plan.Jobs, name);
         }
+    }
+
+    /// <summary>The book does not have a projection's checkpoint, so only a program that runs it can tell which events it needs.</summary>
+    private void RequirePausedProjections(List<ProjectionId> running)
+    {
+        var paused = engine.Progress.Pauses.Names.Where(name => !name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal));
+        if (paused.FirstOrDefault(name => running.TrueForAll(id => id.Name != name)) is { } missing)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Projection '{missing}' is paused, and this program does not run it, so no events were deleted. Register it, or " +
+                $"call Admin.ResumeConsumerAsync(\"{missing}\") if it no longer needs them.");
     }
 
     private async Task RequireReactionsAsync(PartitionId partition, JournalOffset next, List<ProjectionId> running, CancellationToken token)

@@ -30,6 +30,9 @@ internal sealed partial class ConsumerPauses(Opening<StoredBook> storage, JobSup
         ? [KeyValuePair.Create("list of pauses", (object)$"cannot be read, so projections, reactions and outlets wait. {damage}")]
         : _record.Consumers.Select(each => KeyValuePair.Create($"consumer {each.Name}", (object)ProblemOf(each)));
 
+    /// <summary>The paused consumers, including those that this process does not run.</summary>
+    public IEnumerable<string> Names => _record.Consumers.Select(each => each.Name);
+
     private bool MustPoll => _record.Consumers.Count > 0 || _damage is not null || _standIns > 0;
 
     public bool IsPaused(string consumer) => _damage is not null || _record.Find(consumer) is not null;
