@@ -19,6 +19,9 @@ public sealed class BeancountDialect : JournalDialect
         ["id", "date", "flag", "payee", "narration", "account", "number", "currency"];
 
     /// <inheritdoc/>
+    public override string TransactionColumn => "id";
+
+    /// <inheritdoc/>
     public override string AmountColumn => "number";
 
     /// <inheritdoc/>
@@ -29,7 +32,7 @@ public sealed class BeancountDialect : JournalDialect
     {
         var description = string.Join(" | ", DescriptionFields.Select(field => row[field]).Where(text => text.Length > 0));
         Required(row, "number");
-        var transaction = Required(row, "id");
+        var transaction = Required(row, TransactionColumn);
         var date = Date(row);
         var account = AccountOf(row, row["account"]);
         var currency = CurrencyOf(row);
@@ -41,5 +44,10 @@ public sealed class BeancountDialect : JournalDialect
     }
 
     /// <inheritdoc/>
-    public override IEnumerable<string> Notes() => _cut.Notes();
+    public override IEnumerable<string> Notes() => [.. base.Notes(), .. _cut.Notes()];
+
+    /// <summary>bean-query separates by commas and aligns the numbers with spaces.</summary>
+    protected override bool HasExportedLayout(CsvRecord header, IReadOnlyList<CsvRow> rows) =>
+        header.Separator == ',' && header.Styles.All(style => style == CsvStyle.Bare)
+        && rows.Any(row => row.StyleOf(AmountColumn) == CsvStyle.Padded);
 }

@@ -4,14 +4,16 @@ namespace Bank.Import;
 
 /// <summary>
 /// RFC 4180, one character at a time. Beyond the RFC, cells may be padded with spaces (inside or outside of their quotes), lines may end
-/// in LF, empty lines are skipped, and the separator may be another one.
+/// in LF, empty lines are skipped, the separator may be another one, and a title above the header may have stray quotes.
 /// </summary>
-internal sealed class CsvParser(string file, char separator)
+internal sealed class CsvParser(string file, char separator, int headerRow)
 {
     private const int MaxCellLength = 1 << 20;
 
     private readonly StringBuilder _cell = new();
     private readonly List<string> _cells = [];
+    private readonly List<CsvStyle> _styles = [];
+    private CsvStyle _style;
     private State _state = State.CellStart;
     private int _line = 1;
     private int _row = 1;
@@ -27,6 +29,8 @@ internal sealed class CsvParser(string file, char separator)
     }
 
     private CsvPlace Place => new(file, _row);
+
+    private bool IsInTitle => _row < headerRow;
 
     /// <summary>Takes the next character; returns the record that it completes, if any.</summary>
     public CsvRecord? Push(char c)
@@ -66,7 +70,7 @@ internal sealed class CsvParser(string file, char separator)
         {
             case '\r' or '\n':
                 return EndRecord();
-            case '"':
+            case '"' when !IsInTitle || _state is State.CellStart or State.QuoteInQuoted:
                 OpenQuote();
                 return null;
             default:
@@ -82,13 +86,17 @@ internal sealed class CsvParser(string file, char separator)
         else if (_state != State.CellStart)
             throw new JournalFormatException(Place, null, $"cell {_cells.Count + 1} has a quote in the wrong place");
         _state = State.Quoted;
+        _style = CsvStyle.Quoted;
     }
 
     private void Text(char c)
     {
         if (c == ' ' && _state == State.CellStart)
+        {
+            _style = CsvStyle.Padded;
             return;
-        if (_state is State.QuoteInQuoted or State.AfterQuoted)
+        }
+        if (_state is State.QuoteInQuoted or State.AfterQuoted && !IsInTitle)
         {
             _state = State.AfterQuoted;
             if (c != ' ')
@@ -109,7 +117,9 @@ internal sealed class CsvParser(string file, char separator)
     private void EndCell()
     {
         _cells.Add(_cell.ToString().Trim());
+        _styles.Add(_style == CsvStyle.Bare && _cell is [.., ' '] ? CsvStyle.Padded : _style);
         _cell.Clear();
+        _style = CsvStyle.Bare;
         _state = State.CellStart;
     }
 
@@ -120,9 +130,11 @@ internal sealed class CsvParser(string file, char separator)
         if (!isEmptyLine)
         {
             EndCell();
-            record = new CsvRecord(Place, separator, [.. _cells]);
+            record = new CsvRecord(Place, separator, [.. _cells]) { Styles = [.. _styles] };
             _cells.Clear();
+            _styles.Clear();
         }
+        _style = CsvStyle.Bare;
         _row = _line;
         return record;
     }

@@ -21,8 +21,8 @@ public static class CsvReader
         var buffer = new char[16 * 1024];
         var row = 1;
         var count = await FillAsync(reader, buffer, new CsvPlace(file, row), cancellationToken);
-        var separator = CsvSeparator.Of(buffer.AsSpan(0, count));
-        var parser = new CsvParser(file, separator);
+        var (separator, headerRow) = CsvSeparator.Of(new string(buffer, 0, count));
+        var parser = new CsvParser(file, separator, headerRow);
         for (; count > 0; count = await FillAsync(reader, buffer, new CsvPlace(file, row), cancellationToken))
         {
             for (var i = 0; i < count; i++)

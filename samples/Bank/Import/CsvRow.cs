@@ -22,6 +22,9 @@ public sealed class CsvRow
     /// <summary>The cell in a column that the header has.</summary>
     public string this[string field] => _record.Cells[_header.IndexOf(field)];
 
+    /// <summary>How the cell in a column was written.</summary>
+    public CsvStyle StyleOf(string field) => _record.Styles[_header.IndexOf(field)];
+
     /// <summary>The error that names this row and one of its fields.</summary>
     public JournalFormatException Problem(string field, string problem) => new(Place, field, problem);
 }

@@ -4,29 +4,22 @@ namespace Bank.Import;
 internal static class CsvSeparator
 {
     private const string Hint = "sep=";
-    private const int LeastInHeader = 6;
     private static readonly char[] Known = [',', ';', '\t'];
+    private static readonly string[] LineEnds = ["\r\n", "\r", "\n"];
 
-    /// <summary>The separator of the header, which is the first line that has enough of one outside of quotes. Without such a line it is
-    /// the most frequent one, or else a comma.</summary>
+    /// <summary>The separator and the row of a journal's header. Without one, the most frequent separator and the first row.</summary>
     /// <param name="start">The start of the file.</param>
-    public static char Of(ReadOnlySpan<char> start)
+    public static (char Separator, int HeaderRow) Of(string start)
     {
-        var inLine = new int[Known.Length];
-        var inAll = new int[Known.Length];
-        var isQuoted = false;
-        foreach (var c in start)
+        foreach (var (index, line) in start.Split(LineEnds, StringSplitOptions.None).Index())
         {
-            isQuoted ^= c == '"';
-            if (!isQuoted && c is '\r' or '\n')
-                Array.Clear(inLine);
-            if (isQuoted || Array.IndexOf(Known, c) is not (>= 0 and var known))
-                continue;
-            inAll[known]++;
-            if (++inLine[known] == LeastInHeader)
-                return c;
+            foreach (var separator in Known)
+            {
+                if (JournalDialect.WithColumns([.. line.Split(separator).Select(cell => cell.Replace('"', ' ').Trim())]) is not null)
+                    return (separator, index + 1);
+            }
         }
-        return Known[Array.IndexOf(inAll, inAll.Max())];
+        return (Known.MaxBy(separator => start.AsSpan().Count(separator)), 1);
     }
 
     /// <summary>Whether a record is the line that spreadsheets write before the header, such as <c>sep=;</c>.</summary>

@@ -22,6 +22,10 @@ internal sealed class DateColumn(IEnumerable<CsvRow> rows)
     private readonly CsvRow? _dayFirst = rows.FirstOrDefault(row => Parse(row, DayFirst) is not null && Parse(row, MonthFirst) is null);
     private readonly CsvRow? _monthFirst = rows.FirstOrDefault(row => Parse(row, MonthFirst) is not null && Parse(row, DayFirst) is null);
 
+    /// <summary>Whether a row's date is written as hledger and bean-query write it.</summary>
+    public static bool IsIso(CsvRow row) =>
+        DateOnly.TryParseExact(row[Field], "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
+
     /// <exception cref="JournalFormatException">The cell is no date, or can be read in two ways.</exception>
     public DateOnly Read(CsvRow row)
     {

@@ -8,9 +8,18 @@ public sealed class HledgerDialect : JournalDialect
     /// <summary>The currency of amounts without a commodity: ISO 4217's code for transactions that involve no currency.</summary>
     private static readonly Currency NoCurrency = new("XXX");
 
+    private static readonly string[] Exported =
+    [
+        "txnidx", "date", "date2", "status", "code", "description", "comment", "account", "amount", "commodity", "credit", "debit",
+        "posting-status", "posting-comment",
+    ];
+
     /// <inheritdoc/>
     public override IReadOnlyList<string> Columns { get; } =
         ["txnidx", "date", "status", "description", "account", "amount", "commodity"];
+
+    /// <inheritdoc/>
+    public override string TransactionColumn => "txnidx";
 
     /// <inheritdoc/>
     public override string AmountColumn => "amount";
@@ -24,7 +33,7 @@ public sealed class HledgerDialect : JournalDialect
     /// <inheritdoc/>
     public override JournalRow? Parse(CsvRow row)
     {
-        var transaction = Required(row, "txnidx");
+        var transaction = Required(row, TransactionColumn);
         var date = Date(row);
         var account = AccountOf(row, RealAccount(row));
         if (MovesNothing(row))
@@ -32,6 +41,17 @@ public sealed class HledgerDialect : JournalDialect
         var currency = row["commodity"].Length == 0 ? NoCurrency : CurrencyOf(row);
         var parsed = new JournalRow(row.Place, transaction, date, row["description"], account, Amount(row, currency));
         return Checked(parsed, row, "description");
+    }
+
+    /// <summary>hledger quotes every cell of CSV and none of TSV, and repeats each amount as a credit or a debit.</summary>
+    protected override bool HasExportedLayout(CsvRecord header, IReadOnlyList<CsvRow> rows)
+    {
+        var style = header.Separator == ',' ? CsvStyle.Quoted : CsvStyle.Bare;
+        return header.Separator != ';' && header.Cells.SequenceEqual(Exported)
+            && rows.All(row => row.StyleOf("txnidx") == style && row.StyleOf("amount") == style && !HasOtherCopy(row));
+
+        static bool HasOtherCopy(CsvRow row) =>
+            row["credit"] + row["debit"] is { Length: > 0 } copy && copy != row["amount"].TrimStart('-');
     }
 
     private static bool MovesNothing(CsvRow row) =>

@@ -26,6 +26,9 @@ public abstract class JournalDialect
     /// <summary>The columns it must have, in any order; others are ignored.</summary>
     public abstract IReadOnlyList<string> Columns { get; }
 
+    /// <summary>The column whose value the rows of one transaction share.</summary>
+    public abstract string TransactionColumn { get; }
+
     /// <summary>The column of the amounts.</summary>
     public abstract string AmountColumn { get; }
 
@@ -40,19 +43,26 @@ public abstract class JournalDialect
     public static JournalDialect? Of(CsvRecord header)
     {
         var names = header.Cells.Where(name => name.Length > 0).ToLookup(name => name, StringComparer.OrdinalIgnoreCase);
-        JournalDialect[] all = [new HledgerDialect(), new BeancountDialect()];
-        var found = all.FirstOrDefault(dialect => dialect.Columns.All(names.Contains));
+        var found = WithColumns(header.Cells);
         if (found is not null && names.FirstOrDefault(same => same.Count() > 1) is { } twice)
             throw new JournalFormatException(header.Place, null, $"the header names the column '{twice.Key}' twice");
         return found;
     }
 
+    /// <summary>The dialect whose columns are all among these; null if there is none.</summary>
+    internal static JournalDialect? WithColumns(IReadOnlyList<string> names)
+    {
+        JournalDialect[] all = [new HledgerDialect(), new BeancountDialect()];
+        return all.FirstOrDefault(dialect => dialect.Columns.All(column => names.Contains(column, StringComparer.OrdinalIgnoreCase)));
+    }
+
     /// <summary>Finds out how the file spells dates and numbers. Call it before <see cref="Parse"/>.</summary>
     /// <exception cref="JournalFormatException">The rows contradict each other.</exception>
-    public void Survey(IReadOnlyList<CsvRow> rows, char separator)
+    public void Survey(CsvRecord header, IReadOnlyList<CsvRow> rows)
     {
         _dates = new DateColumn(rows);
-        _numbers = new NumberColumn(this, separator, rows);
+        var isAsExported = header.Place.Row == 1 && rows.All(DateColumn.IsIso) && HasExportedLayout(header, rows);
+        _numbers = new NumberColumn(this, rows, isAsExported);
     }
 
     /// <summary>Reads one row; null when it moves nothing and names no currency.</summary>
@@ -60,7 +70,10 @@ public abstract class JournalDialect
     public abstract JournalRow? Parse(CsvRow row);
 
     /// <summary>Warnings about the rows that were read, one sentence each.</summary>
-    public virtual IEnumerable<string> Notes() => [];
+    public virtual IEnumerable<string> Notes() => _numbers.Note is { } note ? [note] : [];
+
+    /// <summary>Whether the columns, quotes and padding are the program's own, which a spreadsheet does not preserve.</summary>
+    protected abstract bool HasExportedLayout(CsvRecord header, IReadOnlyList<CsvRow> rows);
 
     /// <summary>A cell that must not be empty.</summary>
     protected static string Required(CsvRow row, string field) =>

@@ -8,7 +8,7 @@ namespace Bank.Import;
 /// <param name="Notes">Warnings, one sentence each.</param>
 public sealed record JournalFile(string Path, IReadOnlyList<ImportedEntry> Entries, IReadOnlyList<string> Notes)
 {
-    /// <summary>The file without composing its accents, as earlier versions read it; null if that changes nothing, or fails.</summary>
+    /// <summary>The file with its accents and spaces unchanged, as earlier versions read it; null if that is the same, or fails.</summary>
     public JournalFile? AsWritten { get; init; }
 
     /// <summary>Reads and checks a file.</summary>
@@ -27,7 +27,7 @@ public sealed record JournalFile(string Path, IReadOnlyList<ImportedEntry> Entri
     {
         var written = await CsvReader.ReadAsync(content, path, cancellationToken).Where(record => !record.IsBlank)
             .ToListAsync(cancellationToken);
-        var composed = written.ConvertAll(record => record with { Cells = [.. record.Cells.Select(Accents.Composed)] });
+        var composed = InOneForm(written);
         var file = JournalFileBuilder.Build(path, composed);
         try
         {
@@ -38,5 +38,18 @@ public sealed record JournalFile(string Path, IReadOnlyList<ImportedEntry> Entri
         {
             return file;
         }
+    }
+
+    /// <summary>Composes all accents, and replaces the no-break spaces in accounts and currencies.</summary>
+    private static List<CsvRecord> InOneForm(List<CsvRecord> records)
+    {
+        if (records.Find(record => JournalDialect.Of(record) is not null) is not { } first)
+            return records;
+        var header = new CsvHeader(first);
+        int[] names = [header.IndexOf("account"), header.IndexOf(JournalDialect.Of(first)!.CurrencyColumn)];
+        return records.ConvertAll(record => record with
+        {
+            Cells = [.. record.Cells.Select((cell, i) => names.Contains(i) ? Spellings.OneForm(cell) : Accents.Composed(cell))],
+        });
     }
 }

@@ -21,7 +21,7 @@ internal static class JournalFileBuilder
             notes.Add($"{total.Place} has no date and no account. It was left out as a row of totals.");
             rows.Remove(total);
         }
-        dialect.Survey(rows, records[start].Separator);
+        dialect.Survey(records[start], rows);
         var drafts = rows.Select(dialect.Parse).OfType<JournalRow>().GroupBy(row => row.Transaction).Select(Draft).ToList();
         var identity = new EntryIdentity();
         notes.AddRange([.. dialect.Notes(), .. AccountsInTwoCases(path, drafts)]);

@@ -1,39 +1,39 @@
 using System.Text.RegularExpressions;
+using Bank.Amounts;
 
 namespace Bank.Import;
 
 /// <summary>
 /// Reads the amounts of a file that may have been through a spreadsheet. A point or comma before exactly three digits is either the decimal
-/// mark or groups the digits, so such a number needs others of the file to show which.
+/// mark or groups the digits, and such a number is ambiguous unless the file proves which: by another number, by an entry that balances in
+/// only one reading, or by being exactly as it was exported.
 /// </summary>
 internal sealed partial class NumberColumn
 {
     private readonly Dictionary<string, HashSet<char>> _marks = new(StringComparer.Ordinal);
     private readonly JournalDialect _dialect;
-    private readonly char _separator;
-    private readonly bool _hasGroups;
+    private readonly bool _isAsExported;
+    private bool _hasGroups;
 
     /// <exception cref="JournalFormatException">The amounts of one currency have both decimal marks.</exception>
-    public NumberColumn(JournalDialect dialect, char separator, IEnumerable<CsvRow> rows)
+    public NumberColumn(JournalDialect dialect, IReadOnlyList<CsvRow> rows, bool isAsExported)
     {
         _dialect = dialect;
-        _separator = separator;
+        _isAsExported = isAsExported;
         foreach (var row in rows)
+            Learn(row, ReadingsOf(row[dialect.AmountColumn]));
+        var open = rows.GroupBy(row => row[dialect.TransactionColumn])
+            .Where(entry => entry.Select(row => row[dialect.CurrencyColumn]).Distinct().ToArray() is [var one] && !_marks.ContainsKey(one));
+        foreach (var entry in open.ToArray())
         {
-            var readings = ReadingsOf(row[dialect.AmountColumn]);
-            _hasGroups |= readings.Count > 0 && readings.TrueForAll(reading => reading.IsGrouped);
-            if (readings is not [{ Mark: var mark }])
-                continue;
-            var currency = row[dialect.CurrencyColumn];
-            var marks = _marks[currency] = [.. _marks.GetValueOrDefault(currency, []), mark];
-            if (marks.Count > 1 && !(dialect.WritesCommas && MayBeUnchanged))
-                throw row.Problem(dialect.AmountColumn,
-                    $"'{row[dialect.AmountColumn]}' has another decimal mark than the amounts of {currency} before it");
+            var readings = entry.SelectMany(row => ReadingsOf(row[dialect.AmountColumn])).GroupBy(reading => reading.Mark);
+            if (readings.Where(all => all.Count() == entry.Count() && SumsToZero(all)).ToArray() is [var balanced])
+                Learn(entry.First(), [balanced.MaxBy(reading => reading.IsGrouped)]);
         }
     }
 
-    /// <summary>The exporting programs write neither semicolons nor digit groups.</summary>
-    private bool MayBeUnchanged => _separator != ';' && !_hasGroups;
+    /// <summary>A warning if only the file's layout gave three decimals to a currency that has fewer.</summary>
+    public string? Note { get; private set; }
 
     /// <summary>The amount of a row with a decimal point and a leading minus; the cell itself if it is no number.</summary>
     /// <exception cref="JournalFormatException">It can be read in two ways, and the file does not show in which.</exception>
@@ -45,9 +45,32 @@ internal sealed partial class NumberColumn
             return readings is [var only, ..] ? only.Text : cell;
         var currency = row[_dialect.CurrencyColumn];
         var mark = MarkOf(currency, written: readings.Find(reading => !reading.IsGrouped).Mark) ?? throw row.Problem(_dialect.AmountColumn,
-            $"'{cell}' has either three decimals or a thousands separator, and no other amount of {currency} shows which; write the " +
-            "number with two or four decimals");
-        return readings.Find(reading => reading.Mark == mark).Text;
+            $"'{cell}' has either three decimals or a thousands separator, and no other amount of {currency} shows which; write it " +
+            "with four decimals or without the separator");
+        var chosen = readings.Find(reading => reading.Mark == mark);
+        if (_isAsExported && !chosen.IsGrouped && !_marks.ContainsKey(currency) && MinorUnits.Of(new Currency(currency)) < 3)
+            Note ??= $"{row.Place}: '{cell}' was read as {chosen.Text} {currency}, because an unchanged export has no digit groups.";
+        return chosen.Text;
+    }
+
+    /// <summary>Notes what the possible readings of an amount have in common.</summary>
+    private void Learn(CsvRow row, List<Reading> readings)
+    {
+        _hasGroups |= readings.Count > 0 && readings.TrueForAll(reading => reading.IsGrouped);
+        if (readings is not [{ Mark: var mark }])
+            return;
+        var currency = row[_dialect.CurrencyColumn];
+        var marks = _marks[currency] = [.. _marks.GetValueOrDefault(currency, []), mark];
+        if (marks.Count > 1 && !_dialect.WritesCommas)
+            throw row.Problem(_dialect.AmountColumn,
+                $"'{row[_dialect.AmountColumn]}' has another decimal mark than the amounts of {currency} before it");
+    }
+
+    private static bool SumsToZero(IEnumerable<Reading> readings)
+    {
+        var sum = 0m;
+        return readings.All(each => ExactDecimal.TryParse(each.Text, out var value, out _) && ExactDecimal.TryAdd(sum, value, out sum))
+            && sum == 0;
     }
 
     /// <summary>The decimal mark of a currency, for a number that has one mark before three digits.</summary>
@@ -56,7 +79,7 @@ internal sealed partial class NumberColumn
         if (_marks.GetValueOrDefault(currency) is { Count: 1 } own)
             return own.Single();
         char[] all = [.. _marks.Values.SelectMany(marks => marks).Distinct()];
-        if (MayBeUnchanged && (_dialect.WritesCommas || (written == '.' && !all.Contains(','))))
+        if (_isAsExported && !_hasGroups && (_dialect.WritesCommas || (written == '.' && !all.Contains(','))))
             return written;
         var mayDifferByCurrency = _dialect.WritesCommas && !_hasGroups;
         return all is [var only] && (only == written || !mayDifferByCurrency) ? only : null;

@@ -11,9 +11,10 @@ namespace Bank.Import;
 /// </summary>
 internal static class SpellingCheck
 {
-    private const string OtherForm = "differ only in how their accents are encoded (Unicode NFC and NFD); use one form everywhere";
+    private const string OtherForm =
+        "differ only in how their accents (Unicode NFC and NFD) or spaces are encoded; use one form everywhere";
 
-    /// <summary>Chooses the form of a file's accents. If the book has any of its entries, accounts or currencies as they are written, it
+    /// <summary>Chooses the form of a file's names. If the book has any of its entries, accounts or currencies as they are written, it
     /// keeps that form. Otherwise they would be posted twice, or get second balances.</summary>
     public static async Task<JournalFile> InKnownFormAsync(IDaybook book, JournalFile file, CancellationToken cancellationToken)
     {
@@ -27,7 +28,7 @@ internal static class SpellingCheck
         foreach (var (id, currency) in NamesIn(written).Except(NamesIn(file)))
         {
             var account = (await book.ReadAsync<Account>(id, cancellationToken: cancellationToken)).State;
-            if (account is not null && (Accents.Composed(id.Value) != id.Value || account.Balances.ContainsKey(currency)))
+            if (account is not null && (Spellings.OneForm(id.Value) != id.Value || account.Balances.ContainsKey(currency)))
                 return written;
         }
         return file;

@@ -5,13 +5,17 @@ namespace Bank.Input;
 internal sealed class Spellings(IReadOnlyCollection<string> names)
 {
     private readonly ILookup<string, string> _byLetters = names.ToLookup(Letters, StringComparer.OrdinalIgnoreCase);
-    private readonly ILookup<string, string> _byComposed = names.ToLookup(Accents.Composed, StringComparer.Ordinal);
+    private readonly ILookup<string, string> _byForm = names.ToLookup(OneForm, StringComparer.Ordinal);
+
+    /// <summary>A name with composed accents, and with ordinary spaces instead of no-break ones.</summary>
+    public static string OneForm(string name) =>
+        Accents.Composed(name).Replace('\u00A0', ' ').Replace('\u2007', ' ').Replace('\u202F', ' ');
 
     /// <summary>Another name that differs only in letter case, letter width, dots or spaces; null when there is none.</summary>
     public string? InOtherStyle(string name) => _byLetters[Letters(name)].FirstOrDefault(other => other != name);
 
-    /// <summary>Another name whose accents are encoded differently (Unicode's NFC and NFD); null when there is none.</summary>
-    public string? InOtherForm(string name) => _byComposed[Accents.Composed(name)].FirstOrDefault(other => other != name);
+    /// <summary>Another name whose accents or spaces are encoded differently; null when there is none.</summary>
+    public string? InOtherForm(string name) => _byForm[OneForm(name)].FirstOrDefault(other => other != name);
 
     /// <summary>Without dots and spaces, and with ASCII for the full-width forms of East Asian keyboards.</summary>
     private static string Letters(string name) => string.Concat(name

@@ -27,6 +27,10 @@ public sealed class SpellingTests
     [InlineData("Pe\u00F1a", "Pen\u0303a")]
     [InlineData("\uC6D0", "\u110B\u116F\u11AB")]
     [InlineData("Vi\u1EC7t", "Vie\u0323\u0302t")]
+    [InlineData("Vi\u1EC7t", "Vi\u00EA\u0323t")]
+    [InlineData("Vi\u1EC7t", "Vie\u0302\u0323t")]
+    [InlineData("\u00C5", "\u212B")]
+    [InlineData("\u0915\u093C", "\u0958")]
     [InlineData("\u30AC", "\u30AB\u3099")]
     public async Task Accents_as_one_character_or_as_two_are_one_name(string composed, string decomposed)
     {
@@ -39,8 +43,8 @@ public sealed class SpellingTests
         Assert.Equal([new Currency(composed)], (await book.ReadAsync<Account>(new AccountId(composed))).State!.Balances.Keys);
     }
 
-    [Theory, InlineData("Cafe\u0301", "EUR"), InlineData("A", "Pen\u0303a")]
-    public async Task Book_that_has_a_name_with_a_separate_accent_keeps_it(string account, string currency)
+    [Theory, InlineData("Cafe\u0301", "EUR"), InlineData("A", "Pen\u0303a"), InlineData("petty\u00A0cash", "EUR")]
+    public async Task Book_that_has_a_name_in_another_form_keeps_it(string account, string currency)
     {
         await using var book = await OpenAsync();
         string[] rows = [$"x {account} -5 {currency}", $"x B 5 {currency}"];
@@ -51,6 +55,16 @@ public sealed class SpellingTests
 
         Assert.Equal(new ImportProgress(1, 0, 1), again.Counts);
         Assert.Equal(-7, (await book.ReadAsync<Account>(new AccountId(account))).State!.Balances[new Currency(currency)]);
+    }
+
+    [Fact]
+    public async Task No_break_space_is_a_space_in_a_name_and_stays_in_a_description()
+    {
+        var file = await Journal.ReadAsync(
+            $"{Journal.BeancountHeader}x,2024-02-29,*,,a\u00A0b,petty\u00A0cash,5,EUR\nx,2024-02-29,*,,a\u00A0b,petty cash,-5,EUR\n");
+
+        Assert.Equal(["petty cash", "petty cash"], file.Entries[0].Post.Postings.Select(posting => posting.Account.Value));
+        Assert.Equal("a\u00A0b", file.Entries[0].Post.Description);
     }
 
     [Fact]
