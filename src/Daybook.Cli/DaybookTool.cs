@@ -10,6 +10,7 @@ using Daybook.Cli.Databases;
 using Daybook.Cli.DeadLetters;
 using Daybook.Cli.Deleting;
 using Daybook.Cli.Diagnosis;
+using Daybook.Cli.Documents;
 using Daybook.Cli.Events;
 using Daybook.Cli.Importing;
 using Daybook.Cli.Jobs;
@@ -118,6 +119,7 @@ internal static class DaybookTool
             StreamCommands.Create(variable),
             EventCommands.Create(variable),
             AggregateCommands.Create(variable),
+            DocumentCommands.Create(variable),
             OutcomeCommand.Create(variable),
             RejectionsCommand.Create(variable),
             TimelineCommand.Create(variable),
@@ -132,6 +134,7 @@ internal static class DaybookTool
             PluginCommands.Create(variable),
             ProjectionCommands.Create(variable, time),
             ReactionCommands.Create(variable),
+            PauseCommands.List(variable),
             SubscriptionCommands.Create(variable),
             DeadLetterCommands.Create(variable),
             JobsCommand.Create(variable),

@@ -97,7 +97,7 @@ public sealed class ActionTests
         Assert.Equal(
             [
                 "resume", "truncate", "replay", "drop", "finalize", "redact", "suspend-tenant", "resume-tenant", "delete-tenant",
-                "delete-aggregates",
+                "delete-aggregates", "pause-consumer", "resume-consumer", "rewind",
             ],
             (await shop.GetAsync("api/actions")).EnumerateArray().Select(action => action.GetString()));
         Assert.Contains("PostgreSQL", await RefusalAsync("rebuild", """{"projection":"levels"}"""), StringComparison.Ordinal);

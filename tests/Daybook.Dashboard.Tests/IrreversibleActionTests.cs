@@ -9,7 +9,8 @@ namespace Daybook.Dashboard.Tests;
 /// <summary>Every user may act, but only ada may do what cannot be undone.</summary>
 public sealed class IrreversibleActionTests
 {
-    private static readonly string[] s_routine = ["resume", "settle", "rebuild", "move", "replay", "suspend-tenant", "resume-tenant"];
+    private static readonly string[] s_routine =
+        ["resume", "settle", "rebuild", "move", "replay", "suspend-tenant", "resume-tenant", "pause-consumer", "resume-consumer"];
 
     [Theory]
     [InlineData(false)]

@@ -35,6 +35,7 @@ public sealed partial class PageTests
             ($"commands/{rejected.InScopeOf("north")}", "main:has(.about a) .lead:has-text('rejected')"),
             ("rejections/stock%2F@tenant:north%2Fpen", "td"), ("timeline/c", ".timeline li"), ("timers", "td"),
             ("tenants", ".tenants li"), ("jobs", "td"), ("memory", "td"), ("dead-letters", ".troubles li"),
+            ("documents/levels/stock%2Fink", "pre.state:visible"),
         ];
         var page = await browser.OpenAsync(new Uri(shop.Address, "?tenant=north"), zone: Zone);
         var names = await page.EvaluateAsync<string[]>(PageNames);

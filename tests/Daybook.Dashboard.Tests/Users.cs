@@ -21,6 +21,19 @@ internal static class Users
             .AddPolicy(Staff, policy => policy.RequireAuthenticatedUser());
     }
 
+    /// <summary>Maps a dashboard whose requests run in a tenant's scope.</summary>
+    public static void MapInTenant(WebApplication app, string path, string tenant)
+    {
+        app.Use(async (context, next) =>
+        {
+            using var scope = context.Request.Path.StartsWithSegments(path, StringComparison.Ordinal)
+                ? app.Services.GetRequiredService<IDaybook>().EnterTenant(tenant)
+                : null;
+            await next(context);
+        });
+        app.MapDaybookDashboard(path, options => options.ActionPolicy = Operators);
+    }
+
     private sealed class ByHeader(IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logging, UrlEncoder encoder)
         : AuthenticationHandler<AuthenticationSchemeOptions>(options, logging, encoder)
     {

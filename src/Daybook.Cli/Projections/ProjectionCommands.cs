@@ -28,10 +28,11 @@ internal sealed class ProjectionCommands
 
     private Command All()
     {
+        var pauses = new PauseCommands("projection", name => name, _place.OpenBookAsync);
         var command = new Command("projections",
-            "Monitor and resume projections, and rebuild, switch or verify read models in PostgreSQL, while the book runs.")
+            "Monitor, pause and resume projections, and rebuild, switch or verify read models in PostgreSQL, while the book runs.")
         {
-            Status(), Rebuild(), Switch(), Back(), Drop(), Verify(), Skip(), Retry(), Unpark(), Accept(),
+            Status(), Rebuild(), Switch(), Back(), Drop(), Verify(), Skip(), Retry(), Unpark(), Accept(), pauses.Pause(), pauses.Resume(),
         };
         _place.AddTo(command);
         return command;

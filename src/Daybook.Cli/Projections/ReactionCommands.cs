@@ -1,9 +1,11 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
+using Daybook.Cli.Views;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Projections;
 
-/// <summary><c>daybook reactions</c>: how far the reactions of a book are, and retiring one.</summary>
+/// <summary><c>daybook reactions</c>: how far the reactions of a book are, and what operators do to them.</summary>
 internal static class ReactionCommands
 {
     /// <param name="variable">Looks up an environment variable.</param>
@@ -22,7 +24,17 @@ internal static class ReactionCommands
             await report.WriteAsync(words, runs, ifEmpty).ConfigureAwait(false);
             return RunReport.ExitCodeOf(runs);
         });
-        return new Command("reactions", "List reactions and retire removed ones.") { list, Retire() };
+        var book = new ViewedPlace(variable, isWritable: true);
+        var pauses = new PauseCommands(
+            "reaction or outlet", BookOperations.NameOfReaction, (words, token) => book.OpenAsync(words, token, readsAll: false));
+        var pause = pauses.Pause();
+        var resume = pauses.Resume();
+        book.AddTo(pause);
+        book.AddTo(resume);
+        return new Command("reactions", "List, pause, resume and rewind reactions, and retire removed ones.")
+        {
+            list, pause, resume, RewindCommand.Create(variable), Retire(),
+        };
     }
 
     private static Command Retire()

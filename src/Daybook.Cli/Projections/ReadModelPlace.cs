@@ -1,8 +1,10 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
+using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Postgres.Operations;
+using Daybook.Projections;
 
 namespace Daybook.Cli.Projections;
 
@@ -44,6 +46,27 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
         return new ProjectionOperations(options, words.InvocationConfiguration.Output, time);
     }
 
+    /// <summary>Opens the book itself for a change: through a node, or in its store.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no book is named.</exception>
+    public async Task<BookOperations> OpenBookAsync(ParseResult words, CancellationToken cancellationToken)
+    {
+        var address = _node.Find(words) ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            "This is stored in the book, not in the read model database. Specify a node or a stopped book with --book.");
+        if (address is not BookAddress.Stored stored)
+            return _node.Connect(words);
+        var book = await AttachedBook.OpenWritableAsync(stored, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await book.Stored.ExpectNotDeletedAsync(cancellationToken).ConfigureAwait(false);
+            return BookOperations.Of(book.Stored, keys: null, book.ExpectReadableAsync);
+        }
+        catch
+        {
+            await book.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
     /// <summary>What runs on each partition.</summary>
     /// <param name="words">The command line.</param>
     /// <param name="name">One projection or reaction; null for all.</param>
@@ -78,6 +101,7 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
                 .ConfigureAwait(false);
             runs.RemoveAll(each => abandoned.Exists(run => run.Name == each.Run.Name && run.Partition == each.Run.Partition));
             runs.AddRange(abandoned.Select(run => new WatchedRun(run)));
+            await NoteUnreportedPausesAsync(words, book, runs, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (!IsFolder(words)) // the user may have access to the read models only
         {
@@ -85,6 +109,16 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
                 .ConfigureAwait(false);
         }
         return runs;
+    }
+
+    /// <summary>No process of a stopped book reports that a reaction is paused.</summary>
+    private static async Task NoteUnreportedPausesAsync(ParseResult words, AttachedBook book, List<WatchedRun> runs, CancellationToken token)
+    {
+        var names = (await PauseRecord.ReadAsync(book.Coordinator, token).ConfigureAwait(false)).Consumers.Select(each => each.Name)
+            .Where(name => name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal))
+            .Except(runs.Where(each => each.IsPaused).Select(each => each.Run.Name));
+        foreach (var name in names)
+            await words.InvocationConfiguration.Error.WriteLineAsync($"'{name}' is paused. See 'daybook pauses'.").ConfigureAwait(false);
     }
 
     private async Task<List<WatchedRun>> AllRunsAsync(ParseResult words, CancellationToken cancellationToken)

@@ -39,6 +39,8 @@ internal static class RunSummary
         yield return $"{name}{build}, {partitions}: {first.State}{events}";
         if (run.Error is not null)
             yield return $"  {run.Error.ReplaceLineEndings(" ")}";
+        if (first.IsPaused)
+            yield return $"  To let it continue: daybook {(run.IsReaction ? "reactions" : "projections")} resume {name}";
         if (first.IsParked)
             yield return $"  After you fix the cause: daybook projections unpark {name}";
         if (first.FailsAt is not null)

@@ -26,6 +26,8 @@ internal sealed record WatchedRun(ProjectionRun Run, bool IsSilent = false)
 
     public bool IsParked => State == nameof(ProjectionState.Parked);
 
+    public bool IsPaused => State == nameof(ProjectionState.Paused);
+
     public bool IsStuck => IsParked || Run.IsOutOfOrder
         || State is nameof(ProjectionState.Retrying) or nameof(ProjectionState.Stopped) or ProjectionRun.Abandoned;
 

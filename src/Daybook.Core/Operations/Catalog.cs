@@ -14,6 +14,8 @@ internal static class Catalog
     [
         Overview.Summary,
         ProjectionRun.All,
+        PauseList.All,
+        DocumentReport.ByKey,
         JobsReport.All,
         MemoryReport.All,
         PartitionQueries.List,
@@ -53,6 +55,7 @@ internal static class Catalog
         OwnerQueries.Register(ListPausesQuery.Number, ListPausesQuery.Read);
         OwnerQueries.Register(PreviewRewindQuery.Number, PreviewRewindQuery.Read);
         OwnerQueries.Register(RewindQuery.Number, RewindQuery.Read);
+        OwnerQueries.Register(ShowDocumentQuery.Number, ShowDocumentQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
         OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);

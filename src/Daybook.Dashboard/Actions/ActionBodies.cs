@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Operations;
 
 namespace Daybook.Dashboard.Actions;
 
@@ -59,6 +60,11 @@ internal sealed record Letter(string Reaction, string Stream, long Version);
 /// <param name="Tenant">Its name.</param>
 internal sealed record TenantChange(string Tenant);
 
+/// <summary>Which projection, reaction or outlet is to be paused or resumed.</summary>
+/// <param name="Name">Its name, with the prefix <c>reaction:</c> for a reaction or outlet.</param>
+/// <param name="Reason">Why it is paused; null for no reason.</param>
+internal sealed record PauseChange(string Name, string? Reason = null);
+
 /// <summary>Which named subscription is to be deleted.</summary>
 internal sealed record Retirement(string Subscription);
 
@@ -67,7 +73,8 @@ internal sealed record Finalization;
 
 /// <summary>What an action has done.</summary>
 /// <param name="Note">What an operator should know of it; null for nothing.</param>
-internal sealed record ActionResult(string? Note = null);
+/// <param name="Events">How many events a rewind repeats; null for any other action.</param>
+internal sealed record ActionResult(string? Note = null, long? Events = null);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(string[]))]
@@ -81,6 +88,8 @@ internal sealed record ActionResult(string? Note = null);
 [JsonSerializable(typeof(Settlement))]
 [JsonSerializable(typeof(Letter))]
 [JsonSerializable(typeof(TenantChange))]
+[JsonSerializable(typeof(PauseChange))]
+[JsonSerializable(typeof(RewindOrder))]
 [JsonSerializable(typeof(Retirement))]
 [JsonSerializable(typeof(Finalization))]
 [JsonSerializable(typeof(ActionResult))]

@@ -28,6 +28,10 @@ internal sealed class ActionEndpoints(HostedOperations book)
         routes.Map<Settlement>("settle", Risk.Routine, (user, body, token) => book.SettleAsync(user, body.Partition, token));
         routes.Map<Rebuild>("rebuild", Risk.Routine, (user, body, token) => book.RebuildAsync(user, body.Projection, token));
         routes.Map<Move>("move", Risk.Routine, (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
+        routes.Map<PauseChange>("pause-consumer", Risk.Routine,
+            (user, body, token) => book.PauseConsumerAsync(user, body.Name, body.Reason, token));
+        routes.Map<PauseChange>("resume-consumer", Risk.Routine, (user, body, token) => book.ResumeConsumerAsync(user, body.Name, token));
+        routes.MapWithResult<RewindOrder>("rewind", Risk.Irreversible, RewindAsync);
         routes.MapWithResult<Letter>("replay", Risk.Routine, ReplayAsync);
         routes.MapWithResult<Letter>("drop", Risk.Irreversible, DropAsync);
         routes.Map<Acceptance>("accept", Risk.Irreversible,
@@ -42,6 +46,12 @@ internal sealed class ActionEndpoints(HostedOperations book)
         routes.MapWithResult<Deletion>("delete-aggregates", Risk.Irreversible, DeleteAsync);
         foreach (var (verb, risk) in new[] { ("suspend", Risk.Routine), ("resume", Risk.Routine), ("delete", Risk.Irreversible) })
             routes.Map<TenantChange>($"{verb}-tenant", risk, (user, body, token) => book.ChangeTenantAsync(user, verb, body.Tenant, token));
+    }
+
+    private async Task<ActionResult> RewindAsync(string user, RewindOrder body, CancellationToken cancellationToken)
+    {
+        var (events, note) = await book.RewindAsync(user, body, cancellationToken).ConfigureAwait(false);
+        return new ActionResult(note, events);
     }
 
     private async Task<ActionResult> ReplayAsync(string user, Letter body, CancellationToken cancellationToken)
@@ -85,7 +95,7 @@ internal sealed class ActionEndpoints(HostedOperations book)
     private string[] Possible() =>
     [
         "resume", "truncate", "replay", "drop", "finalize", "redact", "suspend-tenant", "resume-tenant", "delete-tenant",
-        "delete-aggregates",
+        "delete-aggregates", "pause-consumer", "resume-consumer", "rewind",
         .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : [],
     ];
 }

@@ -1,5 +1,6 @@
 import { asOf } from './asof.js';
 import { commands } from './commands.js';
+import { documents } from './documents.js';
 import { text } from './dom.js';
 import { jobs } from './jobs.js';
 import { keys } from './keys.js';
@@ -17,7 +18,7 @@ import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
 export const pages = {
-  '': overview, partitions: partition, streams, 'as-of': asOf, commands, keys, rejections, timeline, timers, tenants, jobs, memory, 'dead-letters': letters,
+  '': overview, partitions: partition, streams, 'as-of': asOf, documents, commands, keys, rejections, timeline, timers, tenants, jobs, memory, 'dead-letters': letters,
 };
 let refresh = null, timer = 0, pageTenant = '';
 

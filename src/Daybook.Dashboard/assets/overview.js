@@ -1,10 +1,11 @@
 import { askToAccept, askToAcceptOrder, askToRebuild, askToResume, possibleActions } from './actions.js';
 import { chart } from './chart.js';
 import { duration, each, el, fetchJson, number, plural, rate, row, tableOf, text } from './dom.js';
-import { withoutHealthyEngineRows } from './engine.js';
+import { runsTimers, withoutHealthyEngineRows } from './engine.js';
 import { distributionOf } from './load.js';
 import { partitionList } from './partitions.js';
 import { parts } from './parts.js';
+import { askToPause, pauseList, pauseRow } from './pauses.js';
 import { upgrade } from './upgrade.js';
 
 const ChartSeconds = 180, RateSeconds = 10;
@@ -24,7 +25,8 @@ const buildOf = p => [p.kind === 'reaction' ? 'reaction' : `v${p.version}`, p.bu
 const projectionColumns = (recorded, may, refresh) => [
   { name: 'Name', show: p => el('span', null, p.name, el('small', null, buildOf(p).filter(Boolean).join(', '))) },
   { name: 'State', show: p => el(isHalted(p.state) ? 'span.bad' : 'span', null, stateOf(p.state), p.skipped ? `, ${plural(p.skipped, 'event')} skipped` : '',
-    may('rebuild') && p.kind === 'projection' && p.isCurrent ? el('button.quiet', { type: 'button', 'aria-label': `Rebuild ${p.name}`, click: () => askToRebuild(p, refresh) }, 'Rebuild') : null) },
+    may('rebuild') && p.kind === 'projection' && p.isCurrent ? el('button.quiet', { type: 'button', 'aria-label': `Rebuild ${p.name}`, click: () => askToRebuild(p, refresh) }, 'Rebuild') : null,
+    may('pause-consumer') && p.isCurrent && p.state !== 'Paused' && !runsTimers(p) ? el('button.quiet', { type: 'button', 'aria-label': `Pause ${p.name}`, click: () => askToPause(p, refresh) }, 'Pause') : null) },
   { name: 'Order', class: 'wide', show: p => p.order ? el('span', null, p.order.replace('By', 'by ').toLowerCase(), el('small', null, p.orderReason)) : '' },
   { name: 'Lag', class: 'n', show: p => `${number(p.lag)}${etaOf(p, recorded())}` },
   { name: 'Applied /s', class: 'n wide', show: p => rate(p.applied) },
@@ -68,7 +70,7 @@ const section = (title, note, ...content) => el('section', { 'aria-label': title
 
 export function overview(main) {
   let recorded = null, actions = null;
-  const may = action => actions.has(action), columns = projectionColumns(() => recorded, may, refresh);
+  const may = action => actions.has(action), columns = projectionColumns(() => recorded, may, refresh), pauses = pauseList();
   const title = el('h1', { 'aria-live': 'polite' }, 'Loading…'), lead = el('p.lead'), halts = el('ul.troubles', { 'aria-label': 'What needs attention' });
   const perSecond = el('span.big', null, '–'), refused = el('span.also'), median = el('span.big', null, '–'), p99 = el('span.also');
   const commandsChart = chart('Commands per second in the last three minutes', rate, ['area', 'main', 'wrong']);
@@ -94,7 +96,7 @@ export function overview(main) {
     const seconds = await withEarlierSeconds(now.seconds), shown = withoutHealthyEngineRows(now.projections);
     actions = possible;
     recorded = now.partitions.recorded;
-    showTroubles(now, title, lead, halts, halt => haltRow(halt, may, refresh));
+    showTroubles(now, pauses(now.projections), title, lead, halts, item => (item.since ? pauseRow : haltRow)(item, may, refresh));
     showCommands(seconds, perSecond, refused, median, p99, commandsChart, latencyChart);
     each(projections.body, shown, p => `${p.name}/${p.version}/${p.build}`, p => row(columns, p));
     projections.table.hidden = !(none.hidden = shown.length > 0);
@@ -135,11 +137,11 @@ function leadOf({ processes, partitions: all }) {
     + (all.stalled < 1 ? '' : ` A ledger has not responded for ${duration(1000 * all.stalled)}.`);
 }
 
-function showTroubles(now, title, lead, halts, makeHalt) {
+function showTroubles(now, paused, title, lead, halts, makeHalt) {
   const lettered = now.projections.concat(now.otherLetters ?? []).filter(p => p.deadLetters > 0).map(({ name, deadLetters }) => ({ name, deadLetters }));
-  const count = now.troubleCount + lettered.length, keyOf = item => item.what ? `${item.what}: ${item.why}` : JSON.stringify({ ...item, attempts: 0 });
+  const count = now.troubleCount + lettered.length + paused.length, keyOf = item => item.what ? `${item.what}: ${item.why}` : JSON.stringify({ ...item, attempts: 0 });
   const others = now.troubles.filter(trouble => !now.halted.some(halt => trouble.what === `${halt.projection} on partition ${halt.partition}`));
-  const items = [...now.halted, ...others, ...lettered];
+  const items = [...now.halted, ...others, ...lettered, ...paused];
   text(title, count === 0 ? 'All is well' : `${plural(count, 'thing needs', 'things need')} attention`);
   title.className = count === 0 ? '' : 'bad';
   document.title = count === 0 ? 'Daybook' : `(${count}) Daybook`;

@@ -29,6 +29,7 @@ public sealed class OwnerQueryTests
         Assert.Equal("4C01", BytesOf(new ListPausesQuery(s_second)));
         Assert.Equal("4D0101720105", BytesOf(new PreviewRewindQuery(s_second, "r", new(Offset: new JournalOffset(5)))));
         Assert.Equal("4E010172050701", BytesOf(new RewindQuery(s_second, "r", new(5), new(7), onlyChecks: true)));
+        Assert.Equal("4F010170016B", BytesOf(new ShowDocumentQuery(s_second, "p", "k")));
 
         var letter = new LetterAddress(s_second, "r", new StreamId("s"), new StreamVersion(2));
         Assert.Equal("5001010172", BytesOf(new DeadLettersQuery(s_second, "r")));

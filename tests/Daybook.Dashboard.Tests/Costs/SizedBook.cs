@@ -92,6 +92,7 @@ internal sealed class SizedBook : IAsyncDisposable
             .UseCoordinator(async token => new CountedRecords(
                 await LocalCoordinator.OpenAsync(Path.Combine(folder, "coordination"), cancellationToken: token), _reads))
             .AddHandlers(typeof(MarkedHandlers)).AddEvent<Touched>().AddEvent<Copied>().AddTimers().AddReaction<BookContent.Picky>()
+            .AddReadModel<Stock>()
             .Configure(options => (options.CommandWindow, options.RecoveryPointEvery, options.LedgerBytes) = (1000, 1000, 1 << 20));
     }
 }

@@ -19,10 +19,13 @@ internal static partial class DocumentedLines
         [.. Directory.EnumerateFiles(Checkout.PathOf("docs"), "*.md", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
             .Where(page => !s_runInOrder.Contains(Path.GetFileName(page)))
             .Append(Checkout.PathOf("README.md")).Where(page => Path.GetFileName(page) != Correcting)
-            .SelectMany(page => In(File.ReadAllText(page))).Distinct()];
+            .SelectMany(page => In(File.ReadAllText(page))).Where(line => !ChangesPause(line)).Distinct()];
 
     /// <summary>The runbook whose lines <c>RedactActionTests</c> runs in order, as a user who may act.</summary>
     public static string Correcting => "correcting-an-event.md";
+
+    /// <summary>Whether <c>PauseActionTests</c> runs a line, in order and as a user who may act.</summary>
+    public static bool ChangesPause(string line) => line.Split(' ') is [_, "reactions", "pause" or "rewind" or "resume", "mail", ..];
 
     /// <summary>The command lines of a page. <c>…</c> stands for what the last line with the same command had.</summary>
     internal static IEnumerable<string> In(string page)

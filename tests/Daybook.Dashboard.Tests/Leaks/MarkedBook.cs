@@ -112,7 +112,7 @@ internal sealed class MarkedBook(Variant variant) : IAsyncDisposable
     {
         _outbox.AddTo(book);
         book.AddHandlers(typeof(MarkedHandlers)).AddEvent<Touched>().AddEvent<Copied>().AddTimers().AddReaction<MarkedAudit>()
-            .Configure(options => (options.SnapshotEvery, options.CommandRetention) = (2, TimeSpan.FromDays(90)));
+            .AddReadModel<Firm>().Configure(options => (options.SnapshotEvery, options.CommandRetention) = (2, TimeSpan.FromDays(90)));
         if (variant.IsPlaced)
             book.UsePlacement(PlacementRule.ByKeyPrefix(':', "firm", "patron"));
     }

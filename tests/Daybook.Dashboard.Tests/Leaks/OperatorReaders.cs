@@ -18,6 +18,7 @@ internal sealed partial class OperatorReaders(MarkedBook book)
         ["aggregates show"] = "{stream}", ["aggregates diff"] = "{stream} 1 2", ["aggregates as-of"] = "{time} {stream}",
         ["outcome"] = "{id}", ["rejections"] = "{stream}", ["timeline"] = "{correlation}", ["transactions list"] = "", ["export"] = "",
         ["projections status"] = "", ["dead-letters list"] = "", ["tenants list"] = "", ["jobs"] = "", ["subscriptions list"] = "",
+        ["documents show"] = "{projection} {key}", ["pauses"] = "",
     };
 
     /// <summary>Commands that write, or read something else than the data in a book. A group stands for its other commands.</summary>
@@ -121,6 +122,7 @@ internal sealed partial class OperatorReaders(MarkedBook book)
         "plain" => [book.Marked.Stream.Value],
         "key" => [.. book.Marked.Keys, "front"],
         "partition" => book.Book.Partitions.Select(each => $"{each.Partition}"),
+        "projection" => ["firm"],
         "version" => ["1"],
         "time" => [$"{DateTime.UtcNow.AddSeconds(1):s}Z"],
         "correlation" => [Population.Correlation],

@@ -97,6 +97,33 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
         await app.StopAsync();
     }
 
+    [Fact, Soak]
+    public async Task Client_without_read_models_shows_the_documents_of_all_silos_and_pauses_their_projection()
+    {
+        s_isMended = true;
+        await using var cluster = await MemoryCluster.StartAsync(silos: 2,
+            book => book.AddProjection<Thirteens, Counted>().UseProjectionSink(_ => new(new MemoryProjections())));
+        await using var app = await StartFrontEndAsync(cluster);
+        using var client = new ApiClient(new Uri($"{app.Urls.Single()}/dashboard/"));
+        await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
+        var book = app.Services.GetRequiredService<IDaybook>();
+
+        foreach (var purse in cluster.Silos.Select(silo => MemoryCluster.PursesOf(silo).First()))
+        {
+            await book.SendAsync(new Fill(purse, 1), CommandId.From("document", purse));
+            await Wait.UntilAsync(async () => $"{await FindAsync($"thirteens&key=purse/{purse}")}".Contains("Events", StringComparison.Ordinal),
+                "the document is shown");
+        }
+        Assert.Equal(JsonValueKind.Null, (await FindAsync("thirteens&key=none")).GetProperty("document").ValueKind);
+        Assert.Contains("Those with documents are", $"{await FindAsync("other&key=none")}", StringComparison.Ordinal);
+
+        await client.PostAsync("api/actions/pause-consumer", """{"name":"thirteens"}""", headers: ("Sec-Fetch-Site", "same-origin"));
+        Assert.Equal("thirteens", (await client.GetAsync("api/pauses")).Body[0].GetProperty("name").GetString());
+        await app.StopAsync();
+
+        async Task<JsonElement> FindAsync(string query) => (await client.GetAsync($"api/document?projection={query}")).Body;
+    }
+
     private static async Task<WebApplication> StartFrontEndAsync(MemoryCluster cluster)
     {
         var builder = WebApplication.CreateSlimBuilder();

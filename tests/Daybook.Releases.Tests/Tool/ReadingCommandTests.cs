@@ -11,7 +11,7 @@ public sealed class ReadingCommandTests
     /// <summary>Commands with <c>--book</c> that change a book, or that never open a folder.</summary>
     private static readonly string[] s_others =
     [
-        "redact", "jobs",
+        "redact", "jobs", "documents show",
         "import marten", "import jsonl", "promote", "repartition", "restore", "ledgers replicate", "ledgers show", "transactions resolve",
         "dead-letters replay", "dead-letters drop", "failover accept-loss", "failover no-loss", "upgrade finalize",
         "copy separate", "copy adopt", "side-effects on", "delete",

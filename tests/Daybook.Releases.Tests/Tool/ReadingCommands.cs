@@ -24,7 +24,7 @@ internal static class ReadingCommands
         ["transactions", "list"],
         ["transactions", "show", "0.1.1"],
         ["dead-letters", "list"],
-        ["subscriptions", "list"],
+        ["subscriptions", "list"], ["pauses"],
         ["ledgers", "list"],
         ["tenants", "list"],
         ["upgrade", "status"], ["side-effects", "status"],

@@ -11,11 +11,16 @@ internal sealed partial class ConsumerControl(IPartitionClient partitions)
 
     private static readonly PartitionId s_first = new(0);
 
-    /// <inheritdoc cref="ConsumerAdminExtensions.PauseConsumerAsync"/>
-    public Task PauseAsync(string name, string? reason, CancellationToken cancellationToken) => reason?.Length > LongestReason
+    /// <summary>The reason of a pause as it is stored; null for a blank one.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is too long.</exception>
+    public static string? CheckedReason(string? reason) => reason?.Length > LongestReason
         ? throw new DaybookException(
             ErrorCode.InvalidArgument, $"The reason has {reason.Length} characters. Shorten it to {LongestReason} or fewer.")
-        : ChangeAsync(name, pauses: true, string.IsNullOrWhiteSpace(reason) ? null : reason, cancellationToken);
+        : string.IsNullOrWhiteSpace(reason) ? null : reason;
+
+    /// <inheritdoc cref="ConsumerAdminExtensions.PauseConsumerAsync"/>
+    public Task PauseAsync(string name, string? reason, CancellationToken cancellationToken) =>
+        ChangeAsync(name, pauses: true, CheckedReason(reason), cancellationToken);
 
     /// <inheritdoc cref="ConsumerAdminExtensions.ResumeConsumerAsync"/>
     public Task ResumeAsync(string name, CancellationToken cancellationToken) => ChangeAsync(name, pauses: false, null, cancellationToken);

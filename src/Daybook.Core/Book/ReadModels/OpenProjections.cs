@@ -23,6 +23,12 @@ internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, 
     /// <summary>Returns the <see cref="ReadModel"/> behind a gate; null when it has no documents.</summary>
     public Func<ReadModelGate, object>? Gated { get; init; }
 
+    /// <summary>Reads a document from the <see cref="ReadModel"/> by its stored key, as JSON; null when it has no documents.</summary>
+    public Func<object, string, CancellationToken, ValueTask<string?>>? ReadJson { get; init; }
+
+    /// <summary>The state type whose aggregates are its documents; null for a projection of the application.</summary>
+    public Type? State { get; init; }
+
     /// <inheritdoc cref="DocumentIndexes{TDocument}.Unproved"/>
     public IReadOnlyList<string> NotIndexed { get; init; } = [];
 

@@ -51,6 +51,9 @@ internal sealed class DeclaredEvents
         || (ExpandedBy(versions).Types?.Contains(recorded.Type) != false
             && (_categories is null || IsInCategories(recorded.Stream.Value) || recorded.Tags?.Any(IsInCategories) == true));
 
+    /// <summary>Whether events of one of the application's stored types can be among them.</summary>
+    public bool MayInclude(string type, EventVersions versions) => _types is null || versions.Expand(_types).Contains(type);
+
     /// <summary>It lets ranges with expired events through, because the projection must report that it may lack some.</summary>
     public RangeFilter FilterFor(EventVersions versions, bool withRedactions) =>
         withRedactions ? ExpandedBy(versions).WithRedactions : ExpandedBy(versions).Filter;

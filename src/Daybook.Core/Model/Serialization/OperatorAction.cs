@@ -18,7 +18,7 @@ internal sealed record OperatorAction(string User, string Action)
     /// <summary>The partition; null for all.</summary>
     public int? Partition { get; init; }
 
-    /// <summary>The event that was skipped, or the first record that was to be kept; null for neither.</summary>
+    /// <summary>The event that was skipped, or the first record that was to be kept or repeated; null for none.</summary>
     public string? Position { get; init; }
 
     /// <summary>The tenant that was suspended, resumed or deleted; null for none.</summary>
@@ -29,4 +29,10 @@ internal sealed record OperatorAction(string User, string Action)
 
     /// <summary>The dead letter that was replayed or dropped, as <c>STREAM@VERSION</c>; null for none.</summary>
     public string? Letter { get; init; }
+
+    /// <summary>The time to which a reaction was rewound; null for none.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>How many events a rewind repeats; null for any other action.</summary>
+    public long? Events { get; init; }
 }

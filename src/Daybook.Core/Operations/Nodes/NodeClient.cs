@@ -33,14 +33,17 @@ internal sealed class NodeClient : IDisposable
     }
 
     /// <returns>The note in the response; null if it has none.</returns>
-    public async Task<string?> ActAsync(string name, JsonObject body, CancellationToken cancellationToken)
+    public async Task<string?> ActAsync(string name, JsonObject body, CancellationToken cancellationToken) =>
+        (string?)(await PostAsync(name, body, cancellationToken).ConfigureAwait(false))?["note"];
+
+    /// <summary>Takes an action, and returns its whole result.</summary>
+    public async Task<JsonObject?> PostAsync(string name, JsonObject body, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, $"api/actions/{name}");
         request.Content = JsonContent.Create(body, NodeJson.Default.JsonObject);
         request.Headers.Add("Origin", Host);
         using var answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
-        var result = await answer.Content.ReadFromJsonAsync(NodeJson.Default.JsonObject, cancellationToken).ConfigureAwait(false);
-        return (string?)result?["note"];
+        return await answer.Content.ReadFromJsonAsync(NodeJson.Default.JsonObject, cancellationToken).ConfigureAwait(false);
     }
 
     public void Dispose() => _http.Dispose();
@@ -83,7 +86,11 @@ internal sealed class NodeClient : IDisposable
                     + $"environment variable {BookOperations.TokenVariable}.",
             HttpStatusCode.Forbidden => $"{Host} does not allow this for the token's user.",
             HttpStatusCode.NotFound when request.Method == HttpMethod.Post =>
-                $"{Host} does not allow changes to its book. Set ActionPolicy where its application calls MapDaybookDashboard.",
+                $"{Host} does not allow changes to its book. Set ActionPolicy where its application calls MapDaybookDashboard. " +
+                "If that is set, the node runs an earlier release without this action.",
+            HttpStatusCode.NotFound when IsSince06(request.RequestUri) =>
+                $"{Host} runs a release of Daybook before 0.6.0, or has no dashboard at {_http.BaseAddress}. Ask an upgraded node whose " +
+                "application calls MapDaybookDashboard.",
             HttpStatusCode.NotFound when request.RequestUri?.OriginalString.EndsWith(UpgradeQuery.Status.Route, StringComparison.Ordinal)
                 == true => $"{Host} runs a release of Daybook before 0.3.0, or has no dashboard at {_http.BaseAddress}. Ask an upgraded " +
                     "node, or pass the book's store as --book.",
@@ -94,6 +101,9 @@ internal sealed class NodeClient : IDisposable
                 "path, include that path in the address.",
         });
     }
+
+    private static bool IsSince06(Uri? address) => new[] { DocumentReport.ByKey.Route, PauseList.All.Route }
+        .Any(route => address?.AbsolutePath.EndsWith(route, StringComparison.Ordinal) == true);
 
     private static bool IsJson(HttpResponseMessage answer) =>
         answer.Content.Headers.ContentType?.MediaType is "application/json" or "application/problem+json";

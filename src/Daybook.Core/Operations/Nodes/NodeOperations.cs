@@ -93,6 +93,16 @@ internal sealed partial class NodeOperations(NodeClient node) : BookOperations
             await node.ActAsync("settle", new() { ["partition"] = partition }, cancellationToken).ConfigureAwait(false);
     }
 
+    public override async Task<(long Events, string Note)> RewindAsync(RewindOrder order, CancellationToken cancellationToken)
+    {
+        var result = await node.PostAsync("rewind", new()
+        {
+            ["reaction"] = order.Reaction, ["since"] = order.Since, ["position"] = order.Position, ["dryRun"] = order.DryRun,
+            ["events"] = order.Events,
+        }, cancellationToken).ConfigureAwait(false);
+        return ((long)result!["events"]!, (string)result["note"]!);
+    }
+
     public override ValueTask DisposeAsync()
     {
         node.Dispose();

@@ -42,6 +42,12 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
     public override Task RetireSubscriptionAsync(string name, CancellationToken cancellationToken) =>
         ConsumerRegistry.Of(book).RetireSubscriptionAsync(name, Scheduler.ThreadPool, TimeProvider.System, cancellationToken);
 
+    public override Task<string?> PauseConsumerAsync(string name, string? reason, CancellationToken cancellationToken) =>
+        new StoredPauses(book).PauseAsync(name, reason, cancellationToken);
+
+    public override Task ResumeConsumerAsync(string name, CancellationToken cancellationToken) =>
+        new StoredPauses(book).ResumeAsync(name, cancellationToken);
+
     public override Task FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
         new LevelRaise(book, Scheduler.ThreadPool, TimeProvider.System).RunAsync(cancellationToken).AsTask();
 

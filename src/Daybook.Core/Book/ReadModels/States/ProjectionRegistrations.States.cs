@@ -31,7 +31,7 @@ internal sealed partial class ProjectionRegistrations
             var projection = isAtomic ? new AtomicStateProjection<TState>(id, models, indexes)
                 : new StateProjection<TState>(id, models, indexes);
             return ComputedProjections.Open(projection, () => OpenDocuments(sink, projection))
-                with { Audience = projection.Audience, RepliesWait = repliesWait };
+                with { Audience = projection.Audience, RepliesWait = repliesWait, State = typeof(TState) };
         }
     }
 

@@ -1,0 +1,42 @@
+using System.Globalization;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>A rewind as an operator has asked for it. Exactly one of the time and the position must be set.</summary>
+/// <param name="Reaction">The name of the reaction, with or without its prefix.</param>
+/// <param name="Since">The time of the first events to repeat.</param>
+/// <param name="Position">The position of the first event to repeat.</param>
+/// <param name="DryRun">Whether to count only.</param>
+/// <param name="Events">The count that the operator has seen and confirmed. All but a dry run need it.</param>
+internal sealed record RewindOrder(string Reaction, string? Since = null, string? Position = null, bool DryRun = false, long? Events = null)
+{
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the order is incomplete or malformed.</exception>
+    public Task<RewindPreview> PreviewAsync(ConsumerControl control, CancellationToken cancellationToken) => (Since, Position) switch
+    {
+        _ when string.IsNullOrEmpty(Reaction) => throw Invalid("Specify the reaction to rewind."),
+        ({ } text, null) => TimeText.Read(text) is { } time
+            ? control.PreviewRewindAsync(Reaction, time.Instant, cancellationToken)
+            : throw Invalid($"'{text}' is not a valid time. Use the form 2026-12-22T06:30:00Z."),
+        (null, { } text) => Daybook.Position.TryParse(text, out var position)
+            ? control.PreviewRewindAsync(Reaction, position, cancellationToken)
+            : throw Invalid($"'{text}' is not a position. Write partition and offset as in 2@57."),
+        _ => throw Invalid("Specify either the time or the position of the first event to repeat."),
+    };
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the operator has confirmed another count.</exception>
+    public void RequireConfirmed(RewindPreview preview)
+    {
+        if (Events != preview.Events)
+            throw Invalid(Events is null ? "Make a dry run first, and confirm its number of events. Nothing was changed."
+                : $"The rewind would now repeat {EventsOf(preview)}, not {Events}, so nothing was changed. Make another dry run.");
+    }
+
+    public string Describe(RewindPreview preview) =>
+        $"'{preview.Reaction}' {(DryRun ? "would get" : "is rewound. When you resume it, it gets")} {EventsOf(preview)} again." +
+        (preview.IsTruncated ? " Earlier events were truncated, and cannot be repeated." : "");
+
+    private static string EventsOf(RewindPreview preview) =>
+        preview.Events == 1 ? "1 event" : string.Create(CultureInfo.InvariantCulture, $"{preview.Events:N0} events");
+
+    private static DaybookException Invalid(string message) => new(ErrorCode.InvalidArgument, message);
+}
