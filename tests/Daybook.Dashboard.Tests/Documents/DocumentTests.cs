@@ -128,6 +128,21 @@ public sealed class DocumentTests(SharedBrowser shared) : IClassFixture<SharedBr
         Assert.Equal(JsonValueKind.Null, other.GetProperty("document").ValueKind);
     }
 
+    [Fact]
+    public async Task Deleted_tenants_document_is_hidden_although_its_projection_is_behind()
+    {
+        await using var shop = await RunningShop.StartWithOperatorAsync();
+        await FillAsync(shop);
+        await shop.Book.Admin.PauseConsumerAsync("levels");
+
+        await shop.ActAsync("delete-tenant", """{"tenant":"north"}""");
+
+        await Wait.UntilAsync(() => IBookHost.Of(shop.Book)!.Local!.Client.Models.Tenants.IsDeleted("north"), "its events are hidden");
+        Assert.NotNull(await shop.Services.GetRequiredService<IReadModel<Level>>().GetAsync("@tenant:north/stock/ink"));
+        await ExpectAsync(shop, 1, "no document with the key", "levels", "stock/ink", "--tenant", "north");
+        await ExpectAsync(shop, 1, "no document with the key", "levels", "--", "@tenant:north/stock/ink");
+    }
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task Page_shows_a_document_by_any_key_and_for_the_chosen_tenant()
     {

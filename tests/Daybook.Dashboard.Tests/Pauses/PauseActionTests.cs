@@ -47,7 +47,8 @@ public sealed class PauseActionTests(SharedBrowser shared) : IClassFixture<Share
     {
         await using var shop = await StartAsync();
         var lines = Documentation.DocumentedLines.In(Checkout.Read("docs", "operate", "operating.md"))
-            .Where(Documentation.DocumentedLines.ChangesPause);
+            .Where(Documentation.DocumentedLines.ChangesPause).ToList();
+        Assert.NotEmpty(lines);
         Confirmation.Answer.Value = () => "rewind";
 
         foreach (var line in lines)
