@@ -18,7 +18,8 @@ internal sealed class PauseCommands(
     public static Command List(Func<string, string?> variable)
     {
         var place = new ViewedPlace(variable);
-        var report = new Report<PausedConsumer>(("name", each => each.Name), ("since", each => each.Since), ("reason", each => each.Reason));
+        var report = new Report<PausedConsumer>(
+            ("name", each => each.Name), ("since", each => each.Since), ("reason", each => each.Reason));
         var command = new Command("pauses", "List the projections, reactions and outlets that are paused.");
         report.AddTo(command);
         place.AddTo(command);

@@ -112,7 +112,8 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
     }
 
     /// <summary>No process of a stopped book reports that a reaction is paused.</summary>
-    private static async Task NoteUnreportedPausesAsync(ParseResult words, AttachedBook book, List<WatchedRun> runs, CancellationToken token)
+    private static async Task NoteUnreportedPausesAsync(
+        ParseResult words, AttachedBook book, List<WatchedRun> runs, CancellationToken token)
     {
         var names = (await PauseRecord.ReadAsync(book.Coordinator, token).ConfigureAwait(false)).Consumers.Select(each => each.Name)
             .Where(name => name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal))

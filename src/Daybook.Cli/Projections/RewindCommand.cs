@@ -15,7 +15,7 @@ internal sealed class RewindCommand(NodePlace node)
     {
         HelpName = "POSITION", Description = "Repeat the event at this position, such as 2@57, and all later ones in every partition.",
     };
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show how many events would be repeated, and change nothing." };
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Count the events to repeat, and change nothing." };
     private readonly Confirmation _confirmation = new();
 
     /// <param name="variable">Looks up an environment variable.</param>
@@ -40,7 +40,8 @@ internal sealed class RewindCommand(NodePlace node)
         var since = words.GetValue(_since)?.ToString("O", CultureInfo.InvariantCulture);
         var order = new RewindOrder(name, since, words.GetValue(_position));
         if ((order.Since is null) == (order.Position is null))
-            throw new DaybookException(ErrorCode.InvalidArgument, $"Specify where '{name}' starts again, with either --since or --position.");
+            throw new DaybookException(
+                ErrorCode.InvalidArgument, $"Specify where '{name}' starts again, with either --since or --position.");
         await using var book = node.Connect(words);
         var preview = await book.RewindAsync(order with { DryRun = true }, cancellationToken).ConfigureAwait(false);
         await output.WriteLineAsync(preview.Note).ConfigureAwait(false);

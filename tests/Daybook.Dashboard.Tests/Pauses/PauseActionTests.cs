@@ -51,8 +51,8 @@ public sealed class PauseActionTests(SharedBrowser shared) : IClassFixture<Share
         Assert.NotEmpty(lines);
         Confirmation.Answer.Value = () => "rewind";
 
-        foreach (var line in lines)
-            await ExpectAsync(shop, 0, "", line["daybook ".Length..].Split(" --book")[0].Replace("2026-12-22", "2000-01-01"));
+        foreach (var line in lines.Select(each => each.Replace("2026-12-22", "2000-01-01", StringComparison.Ordinal)))
+            await ExpectAsync(shop, 0, "", line["daybook ".Length..].Split(" --book")[0]);
 
         await Wait.UntilAsync(() => _mailbox.Count == 6, "the events are repeated");
         Assert.Equal(["ada resume reaction:mail", "ada rewind reaction:mail", "ada pause reaction:mail"], await ActionsAsync(shop));

@@ -111,7 +111,8 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
         foreach (var purse in cluster.Silos.Select(silo => MemoryCluster.PursesOf(silo).First()))
         {
             await book.SendAsync(new Fill(purse, 1), CommandId.From("document", purse));
-            await Wait.UntilAsync(async () => $"{await FindAsync($"thirteens&key=purse/{purse}")}".Contains("Events", StringComparison.Ordinal),
+            await Wait.UntilAsync(
+                async () => $"{await FindAsync($"thirteens&key=purse/{purse}")}".Contains("Events", StringComparison.Ordinal),
                 "the document is shown");
         }
         Assert.Equal(JsonValueKind.Null, (await FindAsync("thirteens&key=none")).GetProperty("document").ValueKind);

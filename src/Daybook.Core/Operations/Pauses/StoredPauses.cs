@@ -2,7 +2,6 @@ using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Projections;
-using Daybook.Reactions;
 
 namespace Daybook.Core.Operations;
 
