@@ -34,7 +34,7 @@ internal static class ToolCases
         .. Both("dead-letters list", 1), Running("dead-letters replay picky", 1), Running("dead-letters drop picky --all"),
         .. Both("side-effects status"), Closed("side-effects on"),
         Running("jobs"), Running("reactions list", 1), Closed("reactions retire removed"),
-        Running("reactions pause picky"), .. Both("pauses"), Running("reactions rewind picky --since {time} --yes"),
+        Running("reactions pause picky"), .. Both("pauses"), Recent("reactions rewind picky --position {position} --yes"),
         Running("reactions resume picky"), Closed("reactions pause picky"), Closed("reactions resume picky"),
         Running("projections pause levels"), Running("projections resume levels"), Running("documents show stock tea"),
         Running("subscriptions list"), Closed("subscriptions retire unused"),
@@ -63,6 +63,12 @@ internal static class ToolCases
     private static CostCase[] Both(string line, int highestCode = 0) => [Running(line, highestCode), Closed(line, highestCode)];
 
     private static CostCase[] OnCopies(params CostCase[] cases) => Array.ConvertAll(cases, each => each with { IsOnCopy = true });
+
+    /// <summary>Its position is that of a new event.</summary>
+    private static CostCase Recent(string line) => Running(line) with
+    {
+        Prepare = async book => book.Values["position"] = $"{(await BookContent.AcceptAsync(book.Book, new Order("coffee", 1))).Position}",
+    };
 
     private static CostCase Parked(string line) => new(line, async book =>
     {

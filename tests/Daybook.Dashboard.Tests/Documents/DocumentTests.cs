@@ -104,7 +104,7 @@ public sealed class DocumentTests(SharedBrowser shared) : IClassFixture<SharedBr
         var withheld = await ExpectAsync(shop, 2, "events with personal data, such as 'marked.named'", "names", "patron/ann");
         Assert.Equal(withheld, await ExpectAsync(shop, 2, "", "names", "patron/nobody"));
         await ExpectAsync(shop, 2, "list its Types", "levels", "stock/ink");
-        await ExpectAsync(shop, 0, "\"Count\": 1", "orders", "stock/ink");
+        await ExpectAsync(shop, 0, "\"Count\": 1", "orders", "stock/ink\tall");
         await ExpectAsync(shop, 0, "\"Pieces\": 5", "stock", "ink");
     }
 
@@ -147,16 +147,18 @@ public sealed class DocumentTests(SharedBrowser shared) : IClassFixture<SharedBr
     public async Task Page_shows_a_document_by_any_key_and_for_the_chosen_tenant()
     {
         var browser = await shared.BlankAsync();
-        await using var shop = await RunningShop.StartAsync(configure: book => book.AddReadModel<Stock>());
+        await using var shop = await RunningShop.StartAsync(configure: book => book.AddReadModel<Stock>().AddProjection<Orders, OrderCount>());
         await FillAsync(shop);
         var page = await browser.OpenAsync(shop.Address);
         await page.GetByRole(AriaRole.Link, new() { Name = "Documents" }).ClickAsync();
-        await Expect(page.Locator("datalist option")).ToHaveCountAsync(2);
+        await Expect(page.Locator("datalist option")).ToHaveCountAsync(3);
 
         await ShowAsync("stock", OddKey, "\"Pieces\": 9");
         await page.ReloadAsync();
         await Expect(page.Locator("pre")).ToContainTextAsync("\"Pieces\": 9");
         await ShowAsync("stock", OddKey.Trim(), "stock has no document with this key.");
+        await ShowAsync("orders", @"stock/ink\u0009all", "\"Count\": 1");
+        await Expect(page.GetByLabel("Key")).ToHaveValueAsync(@"stock/ink\u0009all");
         await ShowAsync("levels", "stock/ink", "\"Pieces\": 5");
         await page.Locator("#tenant").FillAsync("north");
         await page.Locator("#tenant").PressAsync("Enter");
@@ -216,7 +218,8 @@ public sealed class DocumentTests(SharedBrowser shared) : IClassFixture<SharedBr
     [Projection("orders", Types = ["shop.ordered.v1"])]
     public sealed class Orders : IDocumentProjection<OrderCount>
     {
-        public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Ordered ? [projected.Recorded.Stream.Value] : [];
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) =>
+            projected.Body is Ordered ? [$"{projected.Recorded.Stream}\tall"] : [];
 
         public OrderCount Apply(string key, OrderCount? document, ProjectedEvent projected) => new((document?.Count ?? 0) + 1);
     }
