@@ -147,7 +147,8 @@ public sealed class DocumentTests(SharedBrowser shared) : IClassFixture<SharedBr
     public async Task Page_shows_a_document_by_any_key_and_for_the_chosen_tenant()
     {
         var browser = await shared.BlankAsync();
-        await using var shop = await RunningShop.StartAsync(configure: book => book.AddReadModel<Stock>().AddProjection<Orders, OrderCount>());
+        await using var shop = await RunningShop.StartAsync(
+            configure: book => book.AddReadModel<Stock>().AddProjection<Orders, OrderCount>());
         await FillAsync(shop);
         var page = await browser.OpenAsync(shop.Address);
         await page.GetByRole(AriaRole.Link, new() { Name = "Documents" }).ClickAsync();
