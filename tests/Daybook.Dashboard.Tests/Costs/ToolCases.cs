@@ -34,6 +34,9 @@ internal static class ToolCases
         .. Both("dead-letters list", 1), Running("dead-letters replay picky", 1), Running("dead-letters drop picky --all"),
         .. Both("side-effects status"), Closed("side-effects on"),
         Running("jobs"), Running("reactions list", 1), Closed("reactions retire removed"),
+        Running("reactions pause picky"), .. Both("pauses"), Recent("reactions rewind picky --position {position} --yes"),
+        Running("reactions resume picky"), Closed("reactions pause picky"), Closed("reactions resume picky"),
+        Running("projections pause levels"), Running("projections resume levels"), Running("documents show stock tea"),
         Running("subscriptions list"), Closed("subscriptions retire unused"),
         Running("projections status", 1), Running("projections accept levels"),
         Parked("projections retry levels {partition}"), Parked("projections unpark levels"), Parked("projections skip levels {position}"),
@@ -60,6 +63,12 @@ internal static class ToolCases
     private static CostCase[] Both(string line, int highestCode = 0) => [Running(line, highestCode), Closed(line, highestCode)];
 
     private static CostCase[] OnCopies(params CostCase[] cases) => Array.ConvertAll(cases, each => each with { IsOnCopy = true });
+
+    /// <summary>Its position is that of a new event.</summary>
+    private static CostCase Recent(string line) => Running(line) with
+    {
+        Prepare = async book => book.Values["position"] = $"{(await BookContent.AcceptAsync(book.Book, new Order("coffee", 1))).Position}",
+    };
 
     private static CostCase Parked(string line) => new(line, async book =>
     {
