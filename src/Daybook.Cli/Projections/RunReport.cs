@@ -9,7 +9,7 @@ internal sealed class RunReport
 {
     private readonly Option<bool> _details = new("--details") { Description = "Show every partition, even if it is healthy." };
     private readonly Report<ProjectionRun> _partitions = new(
-        ("name", each => each.Name), ("version", each => each.Version), ("build", each => each.Build),
+        ("name", each => each.Name), ("version", each => new Table.Identifier(each.Version)), ("build", each => each.Build),
         ("partition", each => each.Partition),
         ("next record", each => each.Next), ("end", each => each.Head), ("skipped", each => each.Skipped), ("state", each => each.State),
         ("parked at", each => each.ParkedAt), ("retrying at", each => each.RetryingAt),

@@ -11,7 +11,8 @@ internal static class RunSummary
             .OrderBy(build => build.Key.Name, StringComparer.Ordinal).ThenBy(build => (build.Key.Version, build.Key.Build))
             .Select(build => build.OrderBy(each => each.Run.Partition).ToArray()).ToList();
         var table = Table.Of(builds,
-            ("name", build => build[0].Run.Name), ("version", build => build[0].Run.Version), ("build", build => build[0].Run.Build),
+            ("name", build => build[0].Run.Name), ("version", build => new Table.Identifier(build[0].Run.Version)),
+            ("build", build => build[0].Run.Build),
             ("current", build => build[0].Run.IsCurrent ? "yes" : "no"), ("partitions", build => build.Length),
             ("lag", build => build.Sum(each => Math.Max(0, each.Run.Head - each.Run.Next))),
             ("skipped", build => build.Sum(each => each.Run.Skipped)), ("state", StateOf),

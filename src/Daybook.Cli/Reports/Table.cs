@@ -14,7 +14,7 @@ internal static class Table
         var (widths, right) = (Array.ConvertAll(titles, title => title.Length), new bool[columns.Length]);
         var cells = rows.Select(row => Array.ConvertAll(columns, column => column.Value(row)));
         foreach (var (i, cell) in cells.SelectMany(row => row.Index()))
-            (widths[i], right[i]) = (Math.Max(widths[i], Text(cell).Length), right[i] || cell is int or long);
+            (widths[i], right[i]) = (Math.Max(widths[i], Text(cell).Length), right[i] || cell is int or long or Identifier);
         var lines = cells.Select(row => Array.ConvertAll(row, Text)).Prepend(titles);
         return lines.Select(line =>
             string.Join("  ", line.Select((cell, i) => right[i] ? cell.PadLeft(widths[i]) : cell.PadRight(widths[i]))).TrimEnd());
@@ -24,7 +24,11 @@ internal static class Table
     {
         null => "-",
         int or long => string.Create(CultureInfo.InvariantCulture, $"{value:N0}"),
+        Identifier id => id.Number.ToString(CultureInfo.InvariantCulture),
         DateTimeOffset time => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture),
         _ => TerminalText.Escape(value.ToString()!), // here, because escapes count towards the width
     };
+
+    /// <summary>A number that is typed into other commands, and is therefore shown without separators.</summary>
+    internal readonly record struct Identifier(long Number);
 }

@@ -38,7 +38,7 @@ public sealed partial class DaybookOptions
 
     /// <summary>
     /// The memory that each process may use for the book's caches, recent command ids, batches and queues, in bytes. It ranges from 16 MiB
-    /// to the .NET heap limit, which depends on the container's memory limit. Default null: 60 % of that limit.
+    /// to the .NET heap limit, which depends on the container's memory limit. Default null: 60 % of the heap limit.
     /// It serves the partitions that the process owns. <see cref="CommandWindow"/> and <see cref="CommandFilterBytes"/> are lowered to fit,
     /// unless you change them.
     /// </summary>
@@ -58,8 +58,9 @@ public sealed partial class DaybookOptions
     public long CommandFilterBytes { get; set; } = 192L * 1024 * 1024;
 
     /// <summary>
-    /// The number of aggregate states that each partition caches in memory, whatever their size; at least 16. Default 100,000. The default
-    /// sets no limit: the partitions of a process then cache as many as fit into <see cref="MemoryBudget"/>, and busy ones get more.
+    /// The number of aggregate states that each partition caches in memory, whatever their size; at least 16. Default 100,000. That value
+    /// is not used as a limit: the partitions of a process then cache as many as fit into <see cref="MemoryBudget"/>, and busy ones get
+    /// more. With any other value, states can exceed the budget.
     /// </summary>
     public int CachedStates { get; set; } = 100_000;
 
