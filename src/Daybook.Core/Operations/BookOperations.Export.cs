@@ -43,7 +43,7 @@ internal abstract partial class BookOperations
         var feeds = await FeedsAsync(withCopies, only, cancellationToken).ConfigureAwait(false);
         await CheckWholeAsync(default, withCopies ? null : warn, cancellationToken).ConfigureAwait(false);
         BookEvents? unfiltered = null;
-        var deletions = withCopies ? await ReadDeletionsAsync(cancellationToken).ConfigureAwait(false) : new ExportedDeletions();
+        var deletions = new ExportedDeletions(withCopies ? await TombstonesAsync(cancellationToken).ConfigureAwait(false) : new());
         var events = new BookEvents(feeds).ReadAsync(cancellationToken).Select(deletions.Edit);
         return new BookExport(this, withCopies, TimersOfAsync).LinesAsync(events, matches, warn, cancellationToken);
 
@@ -57,9 +57,8 @@ internal abstract partial class BookOperations
         }
     }
 
-    /// <summary>Only an export with copies needs them, and that is always read from the store.</summary>
-    protected virtual Task<ExportedDeletions> ReadDeletionsAsync(CancellationToken cancellationToken) =>
-        Task.FromResult(new ExportedDeletions());
+    /// <summary>The deleted aggregates of a stored book. A node hides them itself, and serves no export with copies.</summary>
+    protected virtual Task<Tombstones> TombstonesAsync(CancellationToken cancellationToken) => Task.FromResult(new Tombstones());
 
     protected virtual Task<IAsyncEnumerable<string>> OpenTenantExportAsync(
         TenantScope scope, Func<RecordedEvent, bool> matches, DateTimeOffset? before, Action<string> warn,

@@ -44,7 +44,7 @@ public sealed class AggregateDeletionTests
             Assert.Equal([null, 3], (await club.Book.ReadTogetherAsync<Member>(["ann", "bob"])).Select(each => each.State?.Points));
             Assert.Empty(await club.Book.Streams.ReadAsync(s_annOnly[0]).ToListAsync());
             Assert.DoesNotContain(await club.Book.Streams.StreamsAsync("member").ToListAsync(), each => each.Stream == s_annOnly[0]);
-            Assert.Equal(["member/@tenant:north/ann", "member/bob"],
+            Assert.Equal(["member/@tenant:north/ann", "member/ann", "member/bob"], // the event is the squad's too
                 (await club.Book.DeadLetters.ListAsync()).Select(letter => letter.Stream.Value).Order());
             Assert.Equal(2, (await club.Book.ReadAsync<Squad>("red")).State!.Size);
         }

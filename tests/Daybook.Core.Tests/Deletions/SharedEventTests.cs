@@ -1,4 +1,6 @@
 using Daybook.Core.Tests.Tenants;
+using Daybook.Projections;
+using Daybook.Reactions;
 
 namespace Daybook.Core.Tests.Deletions;
 
@@ -50,19 +52,57 @@ public sealed class SharedEventTests
         await CheerAsync(club);
         await club.Book.Admin.DeleteAggregatesAsync([s_ann]);
 
-        await club.Book.Admin.RedactAsync(new RedactionRequest(s_red, [2], [new("motto")], "Ticket 1"));
+        await club.Book.Admin.RedactAsync(new RedactionRequest(s_red, [2], [new("motto"), new("isLoud")], "Ticket 1"));
 
         Assert.Empty(await club.SearchAsync(Motto));
         var mottos = await club.Book.Streams.ReadAllAsync().Select(e => e.Deserialize()).OfType<Cheered>().ToListAsync();
-        Assert.Equal(["[redacted]", "forward"], mottos.Select(cheered => cheered.Motto));
+        Assert.Equal([new("red", "[redacted]", IsLoud: false), new("red", "forward")], mottos);
     }, book => book.AddHandlers(typeof(CheerHandlers)).AddEvent<Cheered>());
+
+    [Fact]
+    public void Its_dead_letter_goes_with_the_last_of_its_aggregates() => ClubBook.Run(async club =>
+    {
+        await CheerAsync(club);
+        await club.PassAsync(5);
+
+        await club.Book.Admin.DeleteAggregatesAsync([s_ann]);
+        Assert.Equal(2, (await club.Book.DeadLetters.ListAsync()).Count);
+        await club.Book.Admin.DeleteAggregatesAsync([s_red]);
+
+        Assert.Empty(await club.Book.DeadLetters.ListAsync());
+        Assert.Empty(await club.SearchAsync(Motto));
+    }, book => book.AddHandlers(typeof(CheerHandlers)).AddEvent<Cheered>().AddReaction<Deaf>());
+
+    [Fact]
+    public void It_expires_under_the_policies_of_its_aggregates() => ClubBook.Run(async club =>
+    {
+        await CheerAsync(club);
+        await club.AcceptAsync(club.Book, new Cheer("ann", "later"));
+        await club.Book.Admin.DeleteAggregatesAsync([s_ann]);
+        await club.ReopenAsync();
+
+        await club.PassAsync(TimeSpan.FromHours(3));
+
+        Assert.Empty(await club.SearchAsync(Motto));
+    }, book => book.AddHandlers(typeof(CheerHandlers)).AddEvent<Cheered>()
+        .WithRetention(policies => policies.Category<Member>(Retention.Last(1)).Category<Squad>(Retention.Last(1))));
 
     private static Task CheerAsync(ClubBook club) => club.AcceptAsync(club.Book, new Join("ann", "a", "red"), new Cheer("ann", Motto));
 
     public sealed record Cheer(string Member, string Motto);
 
     [EventType("club.cheered", ChangesState = false)]
-    public sealed record Cheered([Tag("squad")] string Squad, string Motto);
+    public sealed record Cheered([Tag("squad")] string Squad, string Motto, bool IsLoud = true);
+
+    [Reaction("deaf", Start = ReactionStart.Beginning)]
+    public sealed class Deaf : IReaction
+    {
+        public RetryPolicy Retry { get; } = new() { MaxAttempts = 1, Then = GiveUp.DeadLetter };
+
+        public bool Concerns(ProjectedEvent projected) => projected.Body is Cheered;
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => throw new IOException("Too loud.");
+    }
 
     public static class CheerHandlers
     {

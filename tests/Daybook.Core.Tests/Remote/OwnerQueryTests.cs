@@ -23,6 +23,7 @@ public sealed class OwnerQueryTests
         Assert.Equal($"6A01{new string('0', 32)}", BytesOf(new CommandQuery(s_second, default)));
         Assert.Equal("6B01010173008020E8070000000000000000000000",
             BytesOf(new CommandSearchQuery(s_second, new(SearchKind.Rejections, "s") { Time = default })));
+        Assert.Equal($"74010173{new string('0', 32)}05", BytesOf(new KeptEventsQuery(s_second, new("s"), default, ticks: 5)));
         Assert.Equal("110100", BytesOf(new InDoubtQuery(s_second, asksAgain: false)));
         Assert.Equal("4A010170010172", BytesOf(new ChangePauseQuery(s_second, "p", pauses: true, "r")));
         Assert.Equal("4B01017005", BytesOf(new FollowPauseQuery(s_second, "p", 5)));

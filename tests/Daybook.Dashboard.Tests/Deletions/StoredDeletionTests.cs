@@ -66,6 +66,11 @@ public sealed class StoredDeletionTests : IDisposable
 
         await ExpectDeletedAsync(folder, operation == "repartition" ? 3 : 2);
         await ToolAsync("doctor", "--book", _folder[folder]);
+        var (_, streams) = await InProcessTool.ToolAsync("streams", "list", "--book", _folder[folder]);
+        Assert.Contains("payer/bob", streams, StringComparison.Ordinal);
+        Assert.DoesNotContain(s_ann.Value, streams, StringComparison.Ordinal);
+        var (_, events) = await InProcessTool.ToolAsync("streams", "read", s_ann.Value, "--book", _folder[folder]);
+        Assert.DoesNotContain(Card, events, StringComparison.Ordinal);
     }
 
     [Fact]

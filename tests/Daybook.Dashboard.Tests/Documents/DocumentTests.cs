@@ -96,13 +96,14 @@ public sealed class DocumentTests(SharedBrowser shared) : IClassFixture<SharedBr
     {
         await using var shop = await RunningShop.StartAsync(configure: book => book.AddHandlers(typeof(MarkedHandlers))
             .AddEvent<Touched>().AddEvent<Copied>().AddReadModel<Stock>()
-            .AddProjection<Names, Name>().AddProjection<Orders, OrderCount>());
+            .AddProjection<Names, Name>().AddProjection<Orders, OrderCount>().AddProjection<Narrowed, Remark>());
         await shop.SendAsync(new OpenPatron("ann", new Method("cash", "1", "none"), null, null, "Ann Smith"));
         await FillAsync(shop);
 
         Assert.Equal("Ann Smith", (await shop.Services.GetRequiredService<IReadModel<Name>>().GetAsync("patron/ann"))!.Text);
         var withheld = await ExpectAsync(shop, 2, "events with personal data, such as 'marked.named'", "names", "patron/ann");
         Assert.Equal(withheld, await ExpectAsync(shop, 2, "", "names", "patron/nobody"));
+        await ExpectAsync(shop, 2, "Remove ServePreviousVersion", "narrowed", "patron/ann");
         await ExpectAsync(shop, 2, "list its Types", "levels", "stock/ink");
         await ExpectAsync(shop, 0, "\"Count\": 1", "orders", "stock/ink\tall");
         await ExpectAsync(shop, 0, "\"Pieces\": 5", "stock", "ink");
@@ -214,6 +215,16 @@ public sealed class DocumentTests(SharedBrowser shared) : IClassFixture<SharedBr
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Named ? [projected.Recorded.Stream.Value] : [];
 
         public Name Apply(string key, Name? document, ProjectedEvent projected) => new(((Named)projected.Body).Name);
+    }
+
+    public sealed record Remark(string Text);
+
+    [Projection("narrowed", Version = 2, Types = ["shop.ordered.v1"], ServePreviousVersion = true)]
+    public sealed class Narrowed : IDocumentProjection<Remark>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [];
+
+        public Remark? Apply(string key, Remark? document, ProjectedEvent projected) => document;
     }
 
     [Projection("orders", Types = ["shop.ordered.v1"])]

@@ -220,7 +220,8 @@ internal sealed class BookEngine
         var ledgers = new OrderedSource(Plan.Options.Partitions) { Stored = Feeds };
         var readers = Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions), Shared = null };
         ledgers.Connect(readers, Local, Router);
-        return new DeployWatch(models, Progress, Storage, Feeds, ledgers, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
+        return new DeployWatch(
+            models, Progress, Storage, Feeds, ledgers, Services.Tombstones, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
     }
 
     private JournalTruncation NewTruncation() => new(Router, Services, (id, next, token) => Consumers.ReleaseAsync(id, next, null, token))

@@ -1,5 +1,6 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Reactions;
@@ -16,11 +17,12 @@ namespace Daybook;
 /// <param name="storage">The book.</param>
 /// <param name="feeds">Reads its journals.</param>
 /// <param name="source">The same, for atomic projections.</param>
+/// <param name="deleted">The deleted aggregates.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where to log.</param>
 internal sealed class DeployWatch(
-    ReadModels models, BookProgress progress, Opening<StoredBook> storage, BookFeeds feeds, OrderedSource source, TimeProvider time,
-    ILogger logger) : IAsyncDisposable
+    ReadModels models, BookProgress progress, Opening<StoredBook> storage, BookFeeds feeds, OrderedSource source, Tombstones deleted,
+    TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(5);
@@ -96,7 +98,7 @@ internal sealed class DeployWatch(
         if (await storage.OpenedAsync(stop).ConfigureAwait(false) is not { Ledgers.ListsLocally: false } book)
             return null;
         opened.Identify(progress, models.Reactions);
-        var context = new StandInContext(opened.Host, _vacancies, book, feeds, source);
+        var context = new StandInContext(opened.Host, _vacancies, book, feeds, source, deleted);
         gates.ForEach(gate => new StandIn(gate.Projection, gate.Sampler!, context).Start(_jobs));
         return (new VacancySearch(opened, gates.ConvertAll(gate => gate.Projection), context), gates);
     }

@@ -26,6 +26,9 @@ internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, 
     /// <summary>Reads a document from the <see cref="ReadModel"/> by its stored key, as JSON; null when it has no documents.</summary>
     public Func<object, string, CancellationToken, ValueTask<string?>>? ReadJson { get; init; }
 
+    /// <inheritdoc cref="ProjectionAttribute.ServePreviousVersion"/>
+    public bool ServesPrevious { get; init; }
+
     /// <summary>The state type whose aggregates are its documents; null for a projection of the application.</summary>
     public Type? State { get; init; }
 

@@ -31,7 +31,7 @@ internal sealed class OperatorDocuments(BookProjections projections, CurrentMode
                 $"The projection '{name}' writes its own tables, so it has no documents. Query them in the read model database.");
         var category = projection.State is { } state ? models.Now.Aggregate(state).Category : null;
         if (category is null) // AddReadModel refuses an aggregate with personal data
-            RequireNoPersonalData(name, projection.Audience);
+            RequireNoPersonalData(name, projection);
 
         // A projection that is behind still has the documents of a deleted tenant.
         var json = models.Tenants.IsDeleted(TenantOf(storedKey)) ? null
@@ -50,11 +50,15 @@ internal sealed class OperatorDocuments(BookProjections projections, CurrentMode
 
     /// <summary>Projections get events decrypted, and can copy a value to any member or key, where it outlives its subject's erasure. So
     /// only the declared types prove that documents have none. Declared categories do not: any stream can hold any event.</summary>
-    private void RequireNoPersonalData(string name, EventAudience audience)
+    private void RequireNoPersonalData(string name, OpenProjection projection)
     {
         var codec = models.Now.Codec;
+        if (projection.ServesPrevious && codec.Personal.Types.Any())
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The documents of '{name}' are not shown, because they may be those of its previous version, which may have copied " +
+                "personal data. Remove ServePreviousVersion from [Projection] once this version has caught up.");
         var received = codec.Personal.Types.Select(type => type.Name)
-            .Where(type => audience.Declared?.MayInclude(type, codec.Versions) != false).Order(StringComparer.Ordinal);
+            .Where(type => projection.Audience.Declared?.MayInclude(type, codec.Versions) != false).Order(StringComparer.Ordinal);
         if (received.FirstOrDefault() is { } personal)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The documents of '{name}' are not shown, because it gets events with personal data, such as '{personal}', and may " +

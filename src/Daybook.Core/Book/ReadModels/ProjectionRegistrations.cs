@@ -149,6 +149,7 @@ internal sealed partial class ProjectionRegistrations
         return new OpenProjection(writer, typeof(TDocument), model)
         {
             Gated = gate => GatedReadModel<TDocument>.Of(model, gate),
+            ServesPrevious = ProjectionAttribute.ServesPrevious(projection.GetType()),
             ReadJson = OperatorDocuments.ReadJsonAsync<TDocument>,
             NotIndexed = QueryIndex.UnprovedIn(projection, model),
         };

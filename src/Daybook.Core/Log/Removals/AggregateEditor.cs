@@ -33,6 +33,9 @@ internal sealed class AggregateEditor(HashSet<string> streams, Tombstones earlie
         return streams.GetAlternateLookup<ReadOnlySpan<char>>().Contains(name) || earlier.Has(name);
     }
 
+    /// <inheritdoc cref="IsDeleted(ReadOnlySpan{byte})"/>
+    public bool IsDeleted(string stream) => streams.Contains(stream) || earlier.Has(stream);
+
     /// <summary>The aggregates that a rejection or conflict names.</summary>
     public IEnumerable<string> NamedBy(in JournalRecord failure) =>
         Encoding.UTF8.GetString(RejectionHeaders.StreamsIn(failure)).Split((char)RejectionHeaders.Separator).Where(streams.Contains);
@@ -150,7 +153,7 @@ internal sealed class AggregateEditor(HashSet<string> streams, Tombstones earlie
 
     /// <summary>Another deletion replaces its untagged events itself. It may not have found their timers yet.</summary>
     private Predicate<EventAttributes> KeptIn(string stream) => attributes => attributes.Tags() is [_, _, ..] tags
-        ? TagCopies.RepresentedBy(stream, tags).Exists(other => !streams.Contains(other) && !earlier.Has(other))
+        ? TagCopies.RepresentedBy(stream, tags).Exists(other => !IsDeleted(other))
         : !streams.Contains(stream);
 
     private static void BeginBare(in JournalRecord record, RecordEncoder edited)

@@ -15,6 +15,13 @@ internal sealed class TombstoneRecords(ICoordinator coordinator)
     public static byte[] ToBytes(string[] streams) =>
         JsonSerializer.SerializeToUtf8Bytes(new TombstoneRecord(Format, streams), TombstoneJson.Default.TombstoneRecord);
 
+    public async Task<Tombstones> ReadAsync(CancellationToken cancellationToken)
+    {
+        var all = new Tombstones();
+        await RefreshAsync(all, cancellationToken).ConfigureAwait(false);
+        return all;
+    }
+
     /// <summary>Brings what a process knows up to date.</summary>
     public async Task RefreshAsync(Tombstones known, CancellationToken cancellationToken)
     {

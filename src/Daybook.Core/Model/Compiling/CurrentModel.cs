@@ -25,7 +25,7 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     /// <summary>The tenants that are suspended or deleted.</summary>
     public ClosedTenants Tenants { get; } = new();
 
-    /// <summary>The aggregates that are deleted. Only a process that owns a partition reads them.</summary>
+    /// <summary>The aggregates that are deleted. Only a process that owns a partition or stands in reads them.</summary>
     public Tombstones Tombstones { get; } = new();
 
     /// <summary>Changes when this process learns that stored events were redacted or deleted.</summary>

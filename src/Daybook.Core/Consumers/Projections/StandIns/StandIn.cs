@@ -1,5 +1,6 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Jobs;
 
 namespace Daybook.Projections;
@@ -10,7 +11,9 @@ namespace Daybook.Projections;
 /// <param name="Book">Its records and leases.</param>
 /// <param name="Feeds">Opens the ledgers of a partition.</param>
 /// <param name="Source">What atomic projections read. It must not depend on the owners, which may be out of reach.</param>
-internal sealed record StandInContext(ProjectionHost Host, Vacancies Vacancies, StoredBook Book, BookFeeds Feeds, OrderedSource Source);
+/// <param name="Deleted">The deleted aggregates, which otherwise only an owner reads.</param>
+internal sealed record StandInContext(
+    ProjectionHost Host, Vacancies Vacancies, StoredBook Book, BookFeeds Feeds, OrderedSource Source, Tombstones Deleted);
 
 /// <summary>
 /// Runs one version of a projection on the partitions whose owners do not. A lease picks one of the processes that have the version. It
@@ -67,6 +70,7 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
             await context.Vacancies.WaitAsync(() => context.Vacancies.Has(projection.Name, partition), stop).ConfigureAwait(false);
         }
         job.Progress.Begin("opening the journal");
+        await new TombstoneRecords(context.Book.Coordinator).RefreshAsync(context.Deleted, stop).ConfigureAwait(false);
         var ledgers = await context.Feeds.OpenLedgersAsync(partition, stop).ConfigureAwait(false);
         var incomplete = new IncompleteRecord(context.Book.Coordinator, partition);
         if (await StandInFeed.OpenAsync(context.Host, projection.Name, ledgers, sampler, stop).ConfigureAwait(false) is not { } feed

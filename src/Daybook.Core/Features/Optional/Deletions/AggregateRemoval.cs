@@ -9,7 +9,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Features;
 
 /// <summary>Removes deleted aggregates from one partition. It closes them itself, so that an order needs nothing else to continue in a
-/// copy of the book. Partitions without any of them may still have their rejections and the claims of their unique values.</summary>
+/// copy of the book. Partitions without any of them may still have their rejections, claims and shared events.</summary>
 internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalContext context, Book book) : Removal
 {
     private const int MostLooks = 15;
@@ -28,20 +28,13 @@ internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalCont
 
     private Position Last => new(context.Partition, context.Owner.Feed.Head.Plus(-1));
 
-    /// <summary>In this order: once the streams are closed and idle, the notices follow their last events, and no timer is added. The
-    /// timers end before the events that name them are replaced.</summary>
     public override async ValueTask BeginAsync(CancellationToken cancellationToken)
     {
         var records = new TombstoneRecords(Host.Storage.Value!.Coordinator);
         await records.EnsureAsync(id, plan.Streams, cancellationToken).ConfigureAwait(false);
         await records.RefreshAsync(Host.Services.Tombstones, cancellationToken).ConfigureAwait(false);
-        if (_own.Length == 0)
-            return;
-        await DrainAsync(cancellationToken).ConfigureAwait(false);
-        var timers = await DeletedTimers.FindAsync(context.Owner, Host.Services.Models.Now.Codec, _content.Has, cancellationToken)
-            .ConfigureAwait(false);
-        var notices = _own.Select(stream => ((object)new AggregateDeleted(stream, plan.User, plan.At), stream));
-        await RecordAsync(EndsOf(timers.Queued).Concat(notices), cancellationToken).ConfigureAwait(false);
+        if (_own.Length > 0)
+            await CloseAsync(cancellationToken).ConfigureAwait(false);
         await DeleteLettersAsync(cancellationToken).ConfigureAwait(false); // the next owner lists them anew
     }
 
@@ -54,12 +47,10 @@ internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalCont
 
     public override async ValueTask EndAsync(CancellationToken cancellationToken)
     {
-        if (_own.Length == 0)
-            return;
         await WaitForOrderedConsumersAsync(Last.Offset, cancellationToken).ConfigureAwait(false);
         await DeleteLettersAsync(cancellationToken).ConfigureAwait(false);
-        ParkedConsumers.Retry(book.Running, context.Partition, parked => _content.Has(parked.Stream.Value));
-        if (Host.Sink is { } sink)
+        ParkedConsumers.Retry(book.Running, context.Partition, IsGone);
+        if (_own.Length > 0 && Host.Sink is { } sink)
             await ClearTimerTableAsync(sink, cancellationToken).ConfigureAwait(false);
     }
 
@@ -67,6 +58,17 @@ internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalCont
         from some in timers.Order().Chunk(TimersEnded.FewTimers)
         let names = some.Select(each => string.Create(CultureInfo.InvariantCulture, $"{each.Timer:N}.{each.Version}"))
         select ((object)new TimersEnded([.. some]), string.Join(' ', names));
+
+    /// <summary>Once the streams are closed and idle, the notices follow their last events, and no timer is added. The timers end before
+    /// the events that name them are replaced.</summary>
+    private async ValueTask CloseAsync(CancellationToken cancellationToken)
+    {
+        await DrainAsync(cancellationToken).ConfigureAwait(false);
+        var timers = await DeletedTimers.FindAsync(context.Owner, Host.Services.Models.Now.Codec, _content.Has, cancellationToken)
+            .ConfigureAwait(false);
+        var notices = _own.Select(stream => ((object)new AggregateDeleted(stream, plan.User, plan.At), stream));
+        await RecordAsync(EndsOf(timers.Queued).Concat(notices), cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>The purge must find the timers' rows deleted. A truncation forgets cancelled timers, so only the table has those.</summary>
     private async ValueTask ClearTimerTableAsync(Func<IProjectionSink> sink, CancellationToken cancellationToken)
@@ -124,13 +126,32 @@ internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalCont
     private async ValueTask DeleteLettersAsync(CancellationToken cancellationToken)
     {
         await Host.Services.Features.Get<RunningRegistry>()
-            .ChangeSubscriptionsAsync(state => ParkedConsumers.Without(state, _own.Contains), cancellationToken).ConfigureAwait(false);
+            .ChangeSubscriptionsAsync(state => ParkedConsumers.Without(state, IsDeletedHere), cancellationToken).ConfigureAwait(false);
         var store = new LetterStore(Host.Storage.Value!.Coordinator);
         var entries = await store.ListAsync(cancellationToken).ConfigureAwait(false);
         foreach (var entry in entries.Where(entry => entry.Key.PartitionIn(Host.Partitions.Map) == context.Partition))
         {
-            if (await store.ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false) is { } letter && _content.Has(letter.Stream))
+            if (await store.ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false) is { } letter && IsDeletedHere(letter.Stream)
+                && await IsGoneAsync(entry.Key, letter).ConfigureAwait(false))
                 await store.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
         }
+
+        async ValueTask<bool> IsGoneAsync(LetterKey key, LetterRecord letter)
+        {
+            try
+            {
+                return IsGone(await store.ReadEventAsync(key, letter, cancellationToken).ConfigureAwait(false));
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Corrupted)
+            {
+                return true; // an earlier attempt has deleted some of its parts
+            }
+        }
     }
+
+    private bool IsDeletedHere(string stream) =>
+        _content.Editor.IsDeleted(stream) && Host.Partitions.Map.Of(new StreamId(stream)) == context.Partition;
+
+    /// <summary>A tagged event goes with the last of its aggregates.</summary>
+    private bool IsGone(RecordedEvent recorded) => (recorded.Tags ?? [recorded.Stream.Value]).All(_content.Editor.IsDeleted);
 }

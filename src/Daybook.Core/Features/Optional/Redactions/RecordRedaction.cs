@@ -78,8 +78,6 @@ internal sealed class RecordRedaction(RedactionScope scope)
         if (!scope.Has(group.Stream))
             return null;
         var patched = plan.Redact(stream.Value, version, command, type, body);
-        if (patched is null && scope.Context.Host.Services.Tombstones.Has(stream.Value))
-            patched = plan.RedactShared(command, type, body);
         return record.Step == TransactionStep.Prepared
             && plan.Old.Mask(patched ?? body, plan.HasCommand(command.Value) ? Reach.All : Reach.Long, CopyCheck.None) is { } masked
             && scope.Commands.Lacks(stream, group.FirstVersion, command)

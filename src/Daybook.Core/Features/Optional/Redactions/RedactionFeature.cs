@@ -12,6 +12,7 @@ internal sealed class RedactionFeature : BookFeature, IModelFeature
     [
         new(OutcomePartitionQuery.Number, OutcomePartitionQuery.Read),
         new(SurveyQuery.Number, SurveyQuery.Read),
+        new(KeptEventsQuery.Number, KeptEventsQuery.Read),
     ];
 
     public IJsonTypeInfoResolver Json => RedactedJson.Default;

@@ -42,21 +42,6 @@ internal sealed record RedactionPlan(
         Events.FirstOrDefault(each => (each.Version, each.Command, each.Stream, each.Type) == (version, command.Value, stream, type))
             ?.Apply(body);
 
-    /// <summary>The same for the copy that a deleted aggregate keeps for others. The plan lacks its version, because that stream cannot be
-    /// read. So the old values tell it from other events of its command.</summary>
-    public byte[]? RedactShared(CommandId command, string type, ReadOnlySpan<byte> body)
-    {
-        byte[]? redacted = null;
-        foreach (var patch in Events.Where(each => each.Command == command.Value && each.Type == type))
-            redacted = JsonValues.Replace(redacted ?? body, token => NewValueOf(patch, token)) ?? redacted;
-        return redacted;
-
-        string? NewValueOf(EventPatch patch, JsonToken token) =>
-            token.IsValue && Old.ReplacementOf(token, Reach.All, CopyCheck.None) is not null
-                ? patch.Fields.GetValueOrDefault(token.Pointer)
-                : null;
-    }
-
     /// <summary>An event after the redaction.</summary>
     public RecordedEvent Redact(RecordedEvent e) =>
         Redact(e.Stream.Value, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span) is { } body ? e with { Data = body } : e;

@@ -107,7 +107,7 @@ internal sealed class LedgerExpiry(
     {
         try
         {
-            var look = new ReadRequest(stream, null);
+            var look = new ReadRequest(stream, null) { ShowsDeleted = true }; // it may keep tagged events for others
             owner.Post(look);
             var view = await look.AnswerAsync(cancellationToken).ConfigureAwait(false);
             var last = Math.Min(inLedger, view.Version - (rules.Of(stream.Value)!.Events ?? 0));

@@ -10,8 +10,14 @@ internal sealed class StreamCopies(IReadOnlyList<FieldChoice> chosen)
 
     public async ValueTask ReadAsync(IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken)
     {
+        var isEmpty = true;
         await foreach (var recorded in partitions.RemainingEventsAsync(stream, cancellationToken).ConfigureAwait(false))
+        {
+            isEmpty = false;
             Add(recorded);
+        }
+        if (isEmpty)
+            await ReadKeptAsync(partitions, stream, cancellationToken).ConfigureAwait(false);
         _alike.Reverse();
     }
 
@@ -30,6 +36,26 @@ internal sealed class StreamCopies(IReadOnlyList<FieldChoice> chosen)
 
     private static bool AreAlike(RecordedEvent one, RecordedEvent other) =>
         one.Type == other.Type && (one.Tags ?? []).SequenceEqual(other.Tags ?? []);
+
+    /// <summary>A deleted aggregate looks empty, but may keep the copy that readers get.</summary>
+    private async ValueTask ReadKeptAsync(IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken)
+    {
+        var kept = new List<RecordedEvent>();
+        try
+        {
+            foreach (var command in chosen.Select(each => each.Event.Metadata).DistinctBy(metadata => metadata.CommandId))
+            {
+                var query = new KeptEventsQuery(partitions.Map.Of(stream), stream, command.CommandId, command.Time.UtcTicks);
+                kept.AddRange(await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false));
+            }
+        }
+        catch (DaybookException e) when (RpcRequest.IsUnknown(KeptEventsQuery.Number, e))
+        {
+            // An owner of an earlier release has no deleted aggregates.
+        }
+        foreach (var recorded in kept.DistinctBy(each => each.Version).OrderByDescending(each => each.Version.Value))
+            Add(recorded);
+    }
 
     private void Add(RecordedEvent recorded)
     {
