@@ -8,6 +8,9 @@ internal sealed class PassingLoad(int seed)
     private const int Purses = 12;
     private const int Clients = 8;
 
+    /// <summary>A load that runs until other work ends has no bound, and looking an outcome up may read a large entry.</summary>
+    private const int MostLookups = 2000;
+
     private readonly ConcurrentQueue<(CommandId Id, Pass Command, bool IsAccepted)> _sent = [];
     private int _accepted;
     private int _refused;
@@ -42,7 +45,9 @@ internal sealed class PassingLoad(int seed)
     /// </summary>
     public async Task ExpectOnceAsync(Book book)
     {
-        await Parallel.ForEachAsync(_sent, new ParallelOptions { MaxDegreeOfParallelism = Clients }, async (sent, token) =>
+        var every = 1 + (Accepted / MostLookups);
+        var asked = _sent.Where((sent, index) => !sent.IsAccepted || index % every == 0);
+        await Parallel.ForEachAsync(asked, new ParallelOptions { MaxDegreeOfParallelism = Clients }, async (sent, token) =>
             Assert.IsType<Outcome.Accepted>(
                 sent.IsAccepted ? await book.OutcomeOfAsync(sent.Id, cancellationToken: token)
                     : await book.SendAsync(sent.Command, sent.Id, cancellationToken: token)));

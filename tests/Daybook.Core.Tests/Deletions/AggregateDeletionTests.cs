@@ -69,7 +69,7 @@ public sealed class AggregateDeletionTests
             """
             Deletes member/ann. Events: 4. Snapshots: 0. Timers: 1. Rejections: 1.
             Stays: squad/red keeps its copies of the events of member/ann: 1.
-            Stays: Readers and projections still get the events that other aggregates keep.
+            Stays: Readers, projections and dead letters still get the events that other aggregates keep.
             Stays: A unique value of member/ann becomes free. Its claim keeps its name, member.email/ann@example.org.
             Stays: Other aggregates keep their side of shared commands, with its metadata. Their results may stay too.
             Stays: The book keeps each aggregate's name, the ids and times of its commands, and those that recorded no event.

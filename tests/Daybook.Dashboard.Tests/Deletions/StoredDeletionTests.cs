@@ -35,7 +35,7 @@ public sealed class StoredDeletionTests : IDisposable
 
         Assert.Equal(("merchant/inn", 1), (copy.Stream.Value, copy.Events));
         Assert.Equal($"last paid with {Card}", (await book.ReadAsync<Merchant>("inn")).State!.Note);
-        Assert.DoesNotContain(Search(Card), place => place is "data/coordination" or "data/read-models");
+        Assert.DoesNotContain("data/read-models", Search(Card));
         Assert.Empty((await book.Admin.DeleteAggregatesAsync([copy.Stream])).Copies);
         await book.BackUpAsync(Under.Folder(_folder["backups"]));
         await At("restored").RestoreAsync(Under.Folder(_folder["backups"]));

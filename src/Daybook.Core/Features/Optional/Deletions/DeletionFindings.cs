@@ -26,7 +26,7 @@ internal sealed class DeletionFindings(Dictionary<TraceKey, long> found, TenantS
         foreach (var key in Of(TraceKind.Copy).Where(key => key.Holder.Length == 0))
             yield return string.Create(CultureInfo.InvariantCulture, $"Further streams keep {found[key]} events of {Local(key.Stream)}.");
         if (Of(TraceKind.Copy).Any())
-            yield return "Readers and projections still get the events that other aggregates keep.";
+            yield return "Readers, projections and dead letters still get the events that other aggregates keep.";
         foreach (var key in Of(TraceKind.Claim))
             yield return $"A unique value of {Local(key.Stream)} becomes free. Its claim keeps its name"
                 + (key.Holder.Length == 0 ? "." : $", {Local(key.Holder)}.");
