@@ -1,5 +1,6 @@
 using Daybook.Embedded;
 using Daybook.Postgres.Tests.Support;
+using Daybook.Projections;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 
@@ -25,6 +26,56 @@ public sealed class StateReadModelTests(SharedPostgres postgres)
 
             Assert.Equal(sent * factor, await book.ReadModel<Sack>().Query().SumAsync(sack => sack.Grams));
         }
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Soak]
+    public async Task Stand_in_does_not_fold_the_events_that_a_deleted_aggregate_keeps_for_others()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var owner = await Builder(revision: 0).OpenAsync();
+        await owner.SendAsync(new Load("red", "north"), new CommandId(Guid.NewGuid()));
+        await owner.SendAsync(new Load("blue", "north"), new CommandId(Guid.NewGuid()));
+        await owner.Admin.DeleteAggregatesAsync([new("crate/red")]);
+
+        await using var next = Builder(revision: 1).Start();
+
+        await Wait.UntilAsync(() => next.Projections.Status is [_, ..] all && all.All(IsSettled), "the stand-in has caught up or parked");
+        Assert.DoesNotContain(next.Projections.Status, status => status.Error is not null);
+
+        static bool IsSettled(ProjectionStatus status) => status.State is ProjectionState.Running or ProjectionState.Parked;
+
+        DaybookBuilder Builder(int revision) => new DaybookBuilder().UsePostgres(database, o => o with { RequiresFsync = false })
+            .AddHandlers(typeof(CrateHandlers)).AddReadModel<Crate>(revision: revision);
+    }
+
+    [EventType("crate.packed.v1")]
+    public sealed record Packed;
+
+    [EventType("crate.loaded.v1")]
+    public sealed record Loaded([Tag] string Cart);
+
+    public sealed record Crate(bool IsLoaded)
+    {
+        public static Crate Create(Packed e) => new(false);
+
+        public static Crate Create(Loaded e) => throw new InvalidOperationException("A crate is packed first.");
+
+        public Crate Apply(Loaded e) => new(true);
+    }
+
+    public sealed record Cart(int Crates)
+    {
+        public static Cart Create(Loaded e) => new(1);
+
+        public Cart Apply(Loaded e) => new(Crates + 1);
+    }
+
+    public sealed record Load(string Crate, string Cart);
+
+    public static class CrateHandlers
+    {
+        public static Decision Handle(Load c, Crate? crate, Cart? cart) =>
+            Decision.On(c.Crate).Emit(new Packed()).On(c.Crate).Emit(new Loaded(c.Cart));
     }
 
     [EventType("sack.weighed.v1")]

@@ -28,6 +28,9 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
 
     public JournalReader Journal => _journal;
 
+    /// <summary>The aggregates that count as empty, as they do for an owner; null to show all.</summary>
+    public Tombstones? Tombstones { get; set; }
+
     public DeletionTime Deleted => field ??= new(_journal, TimeProvider.System.GetUtcNow());
 
     /// <summary>The transactions that it voted yes for and has not resolved, oldest first.</summary>
@@ -85,6 +88,8 @@ internal sealed class StoredPartition : IStreamPlaces, IMilestones
 
     public async ValueTask<StreamView> ViewOfAsync(StreamId stream, CancellationToken cancellationToken)
     {
+        if (Tombstones?.Has(stream.Value) == true)
+            return StreamView.Empty;
         var replayed = _state.Streams.Find(stream.Value)?.Stored ?? default;
         var head = replayed.IsComplete || !_state.Streams.IsPartial ? replayed
             : replayed.Over(await _heads.FindAsync(stream.Value, cancellationToken).ConfigureAwait(false));

@@ -51,22 +51,16 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
     public override Task FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
         new LevelRaise(book, Scheduler.ThreadPool, TimeProvider.System).RunAsync(cancellationToken).AsTask();
 
-    public override async IAsyncEnumerable<StreamReport> StreamsAsync(
-        string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var deleted = await TombstonesAsync(cancellationToken).ConfigureAwait(false);
-        var streams = _source.ReplayAllAsync(cancellationToken).SelectMany(partition => partition
+    public override IAsyncEnumerable<StreamReport> StreamsAsync(string prefix, CancellationToken cancellationToken) =>
+        _source.ReplayAllAsync(cancellationToken).SelectMany(partition => partition
             .StreamsAsync(OnlyTenant is { } tenant ? TenantScope.Named(tenant) : default, prefix, cancellationToken)
-            .Where(stream => !deleted.Has(stream.Name))
+            .Where(stream => partition.Tombstones?.Has(stream.Name) != true)
             .Select(stream => new StreamReport(stream.Name, stream.Head.Version, partition.Id.Value)));
-        await foreach (var stream in streams.ConfigureAwait(false))
-            yield return stream;
-    }
 
     public override async IAsyncEnumerable<RecordedEvent> EventsAsync(
         StreamId stream, long from, int? last, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (await ReplayAsync(stream, cancellationToken).ConfigureAwait(false) is not { } partition)
+        if (await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false) is not { } partition)
             yield break;
         var view = await partition.ViewOfAsync(stream, cancellationToken).ConfigureAwait(false);
         var first = Math.Max(from, view.Version - last + 1 ?? 1);
@@ -80,7 +74,7 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken)
     {
         var path = PathOf(application);
-        var partition = await ReplayAsync(stream, cancellationToken).ConfigureAwait(false);
+        var partition = await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false);
         var code = ApplicationModel.Load(path, load, new StoredKeys(book, partition, keys));
         return await code.FoldAsync(book, partition, stream, cancellationToken).ConfigureAwait(false);
     }
@@ -126,14 +120,7 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
         return new TenantExport(book, scope, matches, before, deletions).LinesAsync(exported, group, warn, cancellationToken);
     }
 
-    protected override Task<Tombstones> TombstonesAsync(CancellationToken cancellationToken) =>
-        new TombstoneRecords(book.Coordinator).ReadAsync(cancellationToken);
-
-    /// <summary>The partition of a stream; null if it has no journal, or the aggregate is deleted.</summary>
-    private async Task<StoredPartition?> ReplayAsync(StreamId stream, CancellationToken cancellationToken) =>
-        (await TombstonesAsync(cancellationToken).ConfigureAwait(false)).Has(stream.Value)
-            ? null
-            : await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false);
+    protected override Task<Tombstones> TombstonesAsync(CancellationToken cancellationToken) => _source.TombstonesAsync(cancellationToken);
 
     /// <summary>The partition that has all of <see cref="BookOperations.OnlyTenant"/>; null if there is none.</summary>
     private async Task<PartitionId?> PartitionOfTenantAsync(CancellationToken cancellationToken) => OnlyTenant is { } tenant

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Upgrade;
 using Daybook.Reactions;
@@ -12,8 +13,12 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
 {
     /// <summary>A partition may be both a participant and a coordinator; it is replayed once.</summary>
     private readonly ConcurrentDictionary<PartitionId, InDoubtReport> _transactions = new();
+    private Tombstones? _deleted;
 
     public StoredBook Stored => book;
+
+    public async Task<Tombstones> TombstonesAsync(CancellationToken cancellationToken) =>
+        _deleted ??= await new TombstoneRecords(book.Coordinator).ReadAsync(cancellationToken).ConfigureAwait(false);
 
     /// <summary>The partitions that ever had an owner, one at a time.</summary>
     public async IAsyncEnumerable<StoredPartition> ReplayAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
@@ -75,6 +80,11 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
     private async Task<PartitionId[]> ListPartitionsAsync(CancellationToken cancellationToken) =>
         [.. Enumerable.Range(0, await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).Select(i => new PartitionId(i))];
 
-    private ValueTask<StoredPartition?> ReplayAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        StoredPartition.ReplayAsync(book.Ledgers, book.Coordinator, partition, withCommands: false, cancellationToken);
+    private async ValueTask<StoredPartition?> ReplayAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var replayed = await StoredPartition.ReplayAsync(book.Ledgers, book.Coordinator, partition, withCommands: false, cancellationToken)
+            .ConfigureAwait(false);
+        replayed?.Tombstones = await TombstonesAsync(cancellationToken).ConfigureAwait(false);
+        return replayed;
+    }
 }
