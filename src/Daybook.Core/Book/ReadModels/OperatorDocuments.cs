@@ -53,7 +53,7 @@ internal sealed class OperatorDocuments(BookProjections projections, CurrentMode
     private void RequireNoPersonalData(string name, OpenProjection projection)
     {
         var codec = models.Now.Codec;
-        if (projection.ServesPrevious && codec.Personal.Types.Any())
+        if (projection.ServesPrevious && codec.Personal.Types.Count > 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The documents of '{name}' are not shown, because they may be those of its previous version, which may have copied " +
                 "personal data. Remove ServePreviousVersion from [Projection] once this version has caught up.");

@@ -1,5 +1,4 @@
 using Daybook.Core.Common;
-using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
