@@ -54,7 +54,8 @@ public static class ConsumerAdminExtensions
 
     /// <summary>Finds out how many events a reaction would get again if it were rewound to a time. Changes nothing.</summary>
     /// <remarks>
-    /// Each partition goes back to its first event with that time or a later one, even if the reaction was added after it.
+    /// Each partition goes back to its first event with that time or a later one, even if the reaction was added after it. A reaction
+    /// with <c>InOrder</c> goes back to the first such command in the book's order.
     /// </remarks>
     /// <param name="admin">The book's administration.</param>
     /// <param name="name">The name of the reaction, with or without the prefix <c>reaction:</c>.</param>
@@ -71,7 +72,8 @@ public static class ConsumerAdminExtensions
     }
 
     /// <summary>Finds out how many events a reaction would get again if it were rewound to an event. Changes nothing.</summary>
-    /// <remarks>The rewind covers that event and all that follow it in the book's order, in every partition.</remarks>
+    /// <remarks>The rewind covers that event and all that follow it in the book's order, in every partition. For a reaction with
+    /// <c>InOrder</c>, it covers the event's whole command and all later commands.</remarks>
     /// <param name="admin">The book's administration.</param>
     /// <param name="name">The name of the reaction, with or without the prefix <c>reaction:</c>.</param>
     /// <param name="from">The position of the first event to repeat.</param>

@@ -55,6 +55,7 @@ internal static class Catalog
         OwnerQueries.Register(ListPausesQuery.Number, ListPausesQuery.Read);
         OwnerQueries.Register(PreviewRewindQuery.Number, PreviewRewindQuery.Read);
         OwnerQueries.Register(RewindQuery.Number, RewindQuery.Read);
+        OwnerQueries.Register(DecisionsQuery.Number, DecisionsQuery.Read);
         OwnerQueries.Register(ShowDocumentQuery.Number, ShowDocumentQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);

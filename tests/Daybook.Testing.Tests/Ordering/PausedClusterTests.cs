@@ -61,9 +61,9 @@ public sealed class PausedClusterTests
         await book.Admin.ResumeConsumerAsync(Reaction).ConfigureAwait(false);
         await CaughtUpAsync(cluster).ConfigureAwait(false);
 
-        Assert.Equal(events.Count - first, preview.Events);
-        var all = await Bells.ByRecordAsync(book).ConfigureAwait(false);
-        Assert.Equal(all.Skip(first).ToHashSet(), [.. Listener.Heard]);
+        var rest = (await Bells.ByCommandAsync(book).ConfigureAwait(false)).SkipWhile(each => each.Command != 11).ToList();
+        Assert.Equal(rest.Count(each => each.Command < 30), preview.Events);
+        Assert.Equal(rest, Listener.Heard);
     });
 
     private static void Run(int seed, Func<SimulatedCluster, Task> test)

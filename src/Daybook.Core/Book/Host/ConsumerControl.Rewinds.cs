@@ -8,11 +8,22 @@ internal sealed partial class ConsumerControl
 {
     private const int PartitionsAtOnce = 32;
 
+    private static readonly OrderKey s_afterAll = new(SequenceNumber.MaxValue, new(default, new(long.MaxValue)));
+
     /// <inheritdoc cref="ConsumerAdminExtensions.PreviewRewindAsync(BookAdmin, string, DateTimeOffset, CancellationToken)"/>
     public async Task<RewindPreview> PreviewRewindAsync(string name, DateTimeOffset from, CancellationToken cancellationToken)
     {
         var reaction = ProgressRecords.WithPrefix(name);
-        return new(reaction, await EachAsync(each => ShareAsync(each, reaction, new(Time: from), cancellationToken)).ConfigureAwait(false));
+        var found = await EachAsync(each => AskAsync(new PreviewRewindQuery(each, reaction, new(Time: from)), cancellationToken))
+            .ConfigureAwait(false);
+        List<RewindShare> shares = [.. found.Select(each => each.Share).OfType<RewindShare>()];
+        if (shares.Count == found.Count)
+            return new(reaction, shares);
+        if (shares.Count > 0)
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"'{reaction}' runs in order on some partitions only. Preview the rewind again when the deployment has finished.");
+        var first = RewindStart.Least(found.Select(each => each.Place)) ?? s_afterAll;
+        return await PreviewCommandsAsync(reaction, first, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="ConsumerAdminExtensions.PreviewRewindAsync(BookAdmin, string, Position, CancellationToken)"/>
@@ -22,11 +33,13 @@ internal sealed partial class ConsumerControl
         var reaction = ProgressRecords.WithPrefix(name);
         var (own, place) = await AskAsync(new PreviewRewindQuery(from.Partition, reaction, new(Offset: from.Offset)), cancellationToken)
             .ConfigureAwait(false);
-        return new(reaction, await EachAsync(ShareOfAsync).ConfigureAwait(false));
+        return own is null
+            ? await PreviewCommandsAsync(reaction, place!.Value, cancellationToken).ConfigureAwait(false)
+            : new(reaction, await EachAsync(ShareOfAsync).ConfigureAwait(false));
 
         // Records with the same number are ordered by partition.
-        Task<RewindShare> ShareOfAsync(PartitionId each) => each == from.Partition ? Task.FromResult(own)
-            : ShareAsync(each, reaction, new(Place: place.Plus(each.Value < from.Partition.Value ? 1 : 0)), cancellationToken);
+        Task<RewindShare> ShareOfAsync(PartitionId each) => each == from.Partition ? Task.FromResult(own) : ShareAsync(
+            each, reaction, new(Place: place!.Value.Sequence.Plus(each.Value < from.Partition.Value ? 1 : 0)), cancellationToken);
     }
 
     /// <inheritdoc cref="ConsumerAdminExtensions.RewindReactionAsync"/>
@@ -48,12 +61,16 @@ internal sealed partial class ConsumerControl
         Task<bool> StepAsync(PartitionId partition, bool onlyChecks)
         {
             var share = preview.Shares[partition.Value];
-            return AskAsync(new RewindQuery(partition, preview.Reaction, share.Target, share.Handled, onlyChecks), cancellationToken);
+            return AskAsync(
+                new RewindQuery(partition, preview.Reaction, share.Target, share.Handled, share.Ahead, onlyChecks), cancellationToken);
         }
     }
 
+    private async Task<RewindPreview> PreviewCommandsAsync(string reaction, OrderKey first, CancellationToken token) =>
+        new(reaction, await EachAsync(each => ShareAsync(each, reaction, new(Command: first), token)).ConfigureAwait(false));
+
     private async Task<RewindShare> ShareAsync(PartitionId partition, string reaction, RewindStart start, CancellationToken token) =>
-        (await AskAsync(new PreviewRewindQuery(partition, reaction, start), token).ConfigureAwait(false)).Share;
+        (await AskAsync(new PreviewRewindQuery(partition, reaction, start), token).ConfigureAwait(false)).Share!;
 
     private async Task<List<T>> EachAsync<T>(Func<PartitionId, Task<T>> ask)
     {

@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook;
 
 /// <summary>What rewinding a reaction would repeat. Pass it to <c>Admin.RewindReactionAsync</c> to carry it out.</summary>
@@ -25,6 +27,13 @@ public sealed class RewindPreview
 /// <summary>What a rewind repeats in one partition.</summary>
 /// <param name="Target">The offset of the first record that is repeated.</param>
 /// <param name="Handled">The reaction's progress at the time of the preview.</param>
-/// <param name="Events">How many events between the two it gets.</param>
+/// <param name="Events">How many events it gets again.</param>
 /// <param name="IsTruncated">Whether truncated records may belong to the rewind.</param>
-internal readonly record struct RewindShare(JournalOffset Target, JournalOffset Handled, long Events, bool IsTruncated);
+/// <param name="Ahead">The records from the target on that stay handled, because they belong to earlier commands.</param>
+internal sealed record RewindShare(
+    JournalOffset Target, JournalOffset Handled, long Events, bool IsTruncated, IReadOnlyList<HandledRecord> Ahead);
+
+/// <summary>A partition's response to the start of a rewind.</summary>
+/// <param name="Share">Null if the reaction runs by command, and the start must first be turned into a command.</param>
+/// <param name="Place">That command, or null if the partition has none. With a share, the record at the start's offset.</param>
+internal readonly record struct RewindFinding(RewindShare? Share, OrderKey? Place);

@@ -4,9 +4,9 @@ using Daybook.Core.Rpc;
 
 namespace Daybook;
 
-/// <summary>Finds what a rewind would repeat in a partition. For a start at an offset, it also returns that record's place.</summary>
+/// <summary>Finds what a rewind would repeat in a partition. See <see cref="RewindFinding"/> for the response.</summary>
 internal sealed class PreviewRewindQuery(PartitionId partition, string reaction, RewindStart start)
-    : RpcRequest<(RewindShare Share, SequenceNumber Place)>(Number, partition)
+    : RpcRequest<RewindFinding>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)77;
 
@@ -24,28 +24,33 @@ internal sealed class PreviewRewindQuery(PartitionId partition, string reaction,
         start.Write(encoder);
     }
 
-    public override async ValueTask<(RewindShare Share, SequenceNumber Place)> ExecuteAsync(
-        LocalPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<RewindFinding> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         var projections = (BookProjections)owner.Projections;
         var run = await projections.Registry.RewindableAsync(reaction, Partition, mustBePaused: false, cancellationToken)
             .ConfigureAwait(false);
-        var search = new RewindSearch(run, projections.Progress, reaction);
-        var place = start.Offset is { } offset ? await search.PlaceOfAsync(offset, cancellationToken).ConfigureAwait(false) : default;
-        return (await search.FindAsync(start, cancellationToken).ConfigureAwait(false), place);
+        return await new RewindSearch(run, projections.Progress, reaction).FindAsync(start, cancellationToken).ConfigureAwait(false);
     }
 
-    public override (RewindShare Share, SequenceNumber Place) ReadResponse(ref RecordDecoder decoder) => (
-        new RewindShare(new(decoder.ReadVarint()), new(decoder.ReadVarint()), decoder.ReadVarint(), decoder.ReadByte() == 1),
-        decoder.ReadSequence());
-
-    protected override void WriteResponse(RecordEncoder encoder, (RewindShare Share, SequenceNumber Place) response)
+    public override RewindFinding ReadResponse(ref RecordDecoder decoder)
     {
-        encoder.WriteVarint(response.Share.Target.Value);
-        encoder.WriteVarint(response.Share.Handled.Value);
-        encoder.WriteVarint(response.Share.Events);
-        encoder.WriteByte(response.Share.IsTruncated ? (byte)1 : (byte)0);
-        encoder.WriteSequence(response.Place);
+        var share = decoder.ReadByte() == 0 ? null : new RewindShare(new(decoder.ReadVarint()), new(decoder.ReadVarint()),
+            decoder.ReadVarint(), decoder.ReadByte() == 1, RewindWire.ReadAhead(ref decoder));
+        return new(share, RewindWire.ReadPlace(ref decoder));
+    }
+
+    protected override void WriteResponse(RecordEncoder encoder, RewindFinding response)
+    {
+        encoder.WriteByte(response.Share is null ? (byte)0 : (byte)1);
+        if (response.Share is { } share)
+        {
+            encoder.WriteVarint(share.Target.Value);
+            encoder.WriteVarint(share.Handled.Value);
+            encoder.WriteVarint(share.Events);
+            encoder.WriteByte(share.IsTruncated ? (byte)1 : (byte)0);
+            RewindWire.WriteAhead(encoder, share.Ahead);
+        }
+        RewindWire.WritePlace(encoder, response.Place);
     }
 }
 
@@ -54,8 +59,11 @@ internal sealed class PreviewRewindQuery(PartitionId partition, string reaction,
 /// <param name="reaction">Its name, with the prefix.</param>
 /// <param name="target">The first record to repeat.</param>
 /// <param name="previewed">Its progress at the preview. With more, the rewind would repeat events that nobody has counted.</param>
+/// <param name="ahead">The records from the target on that stay handled.</param>
 /// <param name="onlyChecks">Whether nothing is changed.</param>
-internal sealed class RewindQuery(PartitionId partition, string reaction, JournalOffset target, JournalOffset previewed, bool onlyChecks)
+internal sealed class RewindQuery(
+    PartitionId partition, string reaction, JournalOffset target, JournalOffset previewed, IReadOnlyList<HandledRecord> ahead,
+    bool onlyChecks)
     : RpcRequest<bool>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)78;
@@ -66,7 +74,7 @@ internal sealed class RewindQuery(PartitionId partition, string reaction, Journa
 
     public static RewindQuery Read(ref RecordDecoder decoder) => new(
         new PartitionId(decoder.ReadCount()), decoder.ReadText(), new(decoder.ReadVarint()), new(decoder.ReadVarint()),
-        decoder.ReadByte() == 1);
+        RewindWire.ReadAhead(ref decoder), decoder.ReadByte() == 1);
 
     public override void Write(RecordEncoder encoder)
     {
@@ -74,6 +82,7 @@ internal sealed class RewindQuery(PartitionId partition, string reaction, Journa
         encoder.WriteText(reaction);
         encoder.WriteVarint(target.Value);
         encoder.WriteVarint(previewed.Value);
+        RewindWire.WriteAhead(encoder, ahead);
         encoder.WriteByte(onlyChecks ? (byte)1 : (byte)0);
     }
 
@@ -88,7 +97,7 @@ internal sealed class RewindQuery(PartitionId partition, string reaction, Journa
             await RewindSearch.RequireReadableAsync(run.Feed, target, cancellationToken).ConfigureAwait(false);
         if (onlyChecks)
             return true;
-        await run.RewindAsync(target, cancellationToken).ConfigureAwait(false);
+        await run.RewindAsync(target, ahead, cancellationToken).ConfigureAwait(false);
 
         // An owner that is confirmed now has no successor that has read the progress before the change.
         await new ExtentRpc(Partition).ExecuteAsync(owner, cancellationToken).ConfigureAwait(false);

@@ -1,39 +1,8 @@
-using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
 
 namespace Daybook;
-
-/// <summary>Where a rewind begins in a partition. Exactly one member is set.</summary>
-/// <param name="Time">At the first event with this time or a later one.</param>
-/// <param name="Offset">At this record.</param>
-/// <param name="Place">At the first event with this place in the book's order or a later one.</param>
-internal readonly record struct RewindStart(DateTimeOffset? Time = null, JournalOffset? Offset = null, SequenceNumber? Place = null)
-{
-    public static RewindStart Read(ref RecordDecoder decoder) => decoder.ReadByte() switch
-    {
-        0 => new(Time: new DateTimeOffset(decoder.ReadInt64(), TimeSpan.Zero)),
-        1 => new(Offset: new JournalOffset(decoder.ReadVarint())),
-        2 => new(Place: decoder.ReadSequence()),
-        var kind => throw new DaybookException(ErrorCode.Corrupted, $"A request names an unknown start of a rewind: {kind}."),
-    };
-
-    public void Write(RecordEncoder encoder)
-    {
-        encoder.WriteByte((byte)(Time is not null ? 0 : Offset is not null ? 1 : 2));
-        if (Time is { } time)
-            encoder.WriteInt64(time.UtcTicks);
-        else if (Offset is { } offset)
-            encoder.WriteVarint(offset.Value);
-        else
-            encoder.WriteSequence(Place!.Value);
-    }
-
-    /// <summary>A comparison with a member that is not set is false.</summary>
-    public bool IsReachedBy(RecordedEvent recorded) =>
-        recorded.Metadata.Time >= Time || recorded.Position.Offset >= Offset || recorded.Sequence >= Place;
-}
 
 /// <summary>Finds what a rewind repeats in one partition. It reads those records, and about as many before them.</summary>
 internal sealed class RewindSearch(RewindableRun run, BookProgress book, string reaction)
@@ -42,6 +11,8 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
 
     private readonly PartitionFeed _feed = run.Feed;
     private readonly JournalOffset _handled = run.Handled;
+    private readonly IReadOnlyList<HandledRecord> _ahead = run.Ahead;
+    private readonly CommandCut _commands = new(run.Feed, run.Owners, book.Storage.Former?.CopiedEndOf(run.Feed.Partition) ?? default);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a reaction cannot read on from the offset.</exception>
     public static async Task RequireReadableAsync(PartitionFeed feed, JournalOffset target, CancellationToken cancellationToken)
@@ -52,7 +23,51 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
                 $"Preview a rewind to a time, or to position {new Position(feed.Partition, first)} or a later one.");
     }
 
-    public async Task<RewindShare> FindAsync(RewindStart start, CancellationToken cancellationToken)
+    public async Task<RewindFinding> FindAsync(RewindStart start, CancellationToken cancellationToken)
+    {
+        if (start.Command is { } command)
+            return new(await ByCommandAsync(command, cancellationToken).ConfigureAwait(false), null);
+        OrderKey? place = start.Offset is { } offset
+            ? new OrderKey(await PlaceOfAsync(offset, cancellationToken).ConfigureAwait(false), new(_feed.Partition, offset))
+            : null;
+        if (!run.IsByCommand || start.Place is not null)
+            return new(await ByRecordAsync(start, cancellationToken).ConfigureAwait(false), place);
+        if (place is { } record)
+            return new(null, await _commands.CommandOfAsync(record, cancellationToken).ConfigureAwait(false));
+        var bound = await BeforeAsync(start.Time!.Value, cancellationToken).ConfigureAwait(false);
+        var first = bound < _feed.Start ? _feed.Start : bound;
+        return new(null, await _commands.FirstSinceAsync(start.Time.Value, first, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>It includes the records that the reaction has handled ahead of its checkpoint.</summary>
+    private async Task<RewindShare> ByCommandAsync(OrderKey command, CancellationToken cancellationToken)
+    {
+        var bound = await BeforeAsync(command.Sequence, cancellationToken).ConfigureAwait(false);
+        var first = await ReadableFromAsync(_feed, bound, cancellationToken).ConfigureAwait(false);
+        var end = new JournalOffset(Math.Min(_feed.Head.Value, _ahead.Select(each => each.Offset + 1).Append(_handled.Value).Max()));
+        var (cut, earlier) = await _commands.CutAsync(command, first, end, cancellationToken).ConfigureAwait(false);
+        var target = cut < _handled ? cut : _handled;
+        var ahead = new List<HandledRecord>();
+        RecordedEvent? oldest = null;
+        long events = 0;
+        for (var next = first; next < end;)
+        {
+            var batch = await _feed.ReadPastCutCommitsAsync(next, RecordsAtOnce, null, cancellationToken).ConfigureAwait(false);
+            var handled = batch.Events.Where(each => each.Position.Offset < _handled || _ahead.Contains(RecordOf(each))).ToList();
+            oldest ??= handled.FirstOrDefault();
+            ahead.AddRange(handled.Where(each => each.Position.Offset >= target && !IsRepeated(each)).Select(RecordOf).Distinct());
+            events += await run.CountAsync(handled.Where(IsRepeated), cancellationToken).ConfigureAwait(false);
+            next = batch.Next;
+        }
+        var mayLackEvents = bound < first && (oldest is null || !RewindStart.Precedes(OrderKey.Of(oldest), command));
+        return new RewindShare(target, _handled, events, mayLackEvents, ahead);
+
+        bool IsRepeated(RecordedEvent recorded) => recorded.Position.Offset >= cut && !earlier.Contains(recorded.Position.Offset);
+
+        static HandledRecord RecordOf(RecordedEvent recorded) => new(recorded.Position.Offset.Value, recorded.Metadata.CommandId.Value);
+    }
+
+    private async Task<RewindShare> ByRecordAsync(RewindStart start, CancellationToken cancellationToken)
     {
         var bound = start.Offset ?? (start.Time is { } time
             ? await BeforeAsync(time, cancellationToken).ConfigureAwait(false)
@@ -73,12 +88,12 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
             events += await run.CountAsync(handled.Where(each => each.Position.Offset >= target), cancellationToken).ConfigureAwait(false);
             next = batch.Next;
         }
-        return new RewindShare(target ?? _handled, _handled, events, mayLackEvents);
+        return new RewindShare(target ?? _handled, _handled, events, mayLackEvents, []);
     }
 
     /// <summary>The place of a record in the book's order.</summary>
     /// <exception cref="DaybookException">The journal does not have the record.</exception>
-    public async Task<SequenceNumber> PlaceOfAsync(JournalOffset offset, CancellationToken cancellationToken)
+    private async Task<SequenceNumber> PlaceOfAsync(JournalOffset offset, CancellationToken cancellationToken)
     {
         await RequireReadableAsync(_feed, offset, cancellationToken).ConfigureAwait(false);
         if (offset >= _feed.Head)

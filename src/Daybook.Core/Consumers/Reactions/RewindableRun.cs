@@ -1,5 +1,7 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Scheduling;
 
@@ -8,9 +10,10 @@ namespace Daybook.Reactions;
 /// <summary>A reaction that has claimed a partition, as a rewind needs it. Thread-safe.</summary>
 /// <param name="run">Its run, whose progress the book keeps.</param>
 /// <param name="feed">What it reads.</param>
+/// <param name="journals">All partitions of the book.</param>
 /// <param name="audience">Which events it gets.</param>
 /// <param name="isPaused">Whether the run delivers nothing. Only then can it be rewound.</param>
-internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, EventAudience audience, bool isPaused)
+internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, OrderedSource journals, EventAudience audience, bool isPaused)
 {
     private readonly AsyncLock _turn = new(run.Context.Scheduler);
     private bool _hasEnded;
@@ -21,6 +24,14 @@ internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, EventAudi
 
     /// <summary>The offset of the first record that it has not handled.</summary>
     public JournalOffset Handled => Recorder.Current.Next;
+
+    /// <inheritdoc cref="ProgressState.Ahead"/>
+    public IReadOnlyList<HandledRecord> Ahead => Recorder.Ahead;
+
+    /// <summary>Whether its order differs from that of the records.</summary>
+    public bool IsByCommand => run.Effect.InOrder && journals.Count > 1 && CommandTurns.IsAllowed(run);
+
+    public IPartitionClient Owners => journals.Owners;
 
     private ProgressRecorder Recorder => run.Progress.Stored.InBook!;
 
@@ -44,15 +55,19 @@ internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, EventAudi
         return selected.Count(IsDelivered);
     }
 
-    /// <summary>Moves its progress back to an offset, unless it is there or before.</summary>
-    public async ValueTask RewindAsync(JournalOffset target, CancellationToken cancellationToken)
+    /// <summary>Makes the records from an offset on unhandled, except for some. None becomes handled that was not.</summary>
+    public async ValueTask RewindAsync(JournalOffset target, IReadOnlyList<HandledRecord> except, CancellationToken cancellationToken)
     {
         using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_hasEnded)
             throw new DaybookException(ErrorCode.NotOwner, $"{run.Effect.Id.Label} has just left partition {feed.Partition}. Try again.");
-        if (target >= Handled)
+        var handled = Handled;
+        List<HandledRecord> ahead = [.. Ahead.Where(each => each.Offset >= handled.Value)];
+        var kept = ahead.FindAll(each => each.Offset < target.Value || except.Contains(each));
+        if (target >= handled && kept.Count == ahead.Count)
             return;
-        await Recorder.RewindAsync(target, feed.Epoch, cancellationToken).ConfigureAwait(false);
+        kept.InsertRange(0, except.Where(each => each.Offset < handled.Value));
+        await Recorder.RewindAsync(target < handled ? target : handled, kept, feed.Epoch, cancellationToken).ConfigureAwait(false);
         run.Status.Refresh();
     }
 

@@ -228,8 +228,8 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
 
     private void OfferRewinds()
     {
-        if (_run.Effect is RegisteredReaction { InBook: not null } && Feed is PartitionFeed owned)
-            (_rewindable ??= new(_run, owned, Audience, Setup.Pause is not null)).Begin();
+        if (_run.Effect is RegisteredReaction { InBook: not null } && Feed is PartitionFeed owned && Journals is not null)
+            (_rewindable ??= new(_run, owned, Journals, Audience, Setup.Pause is not null)).Begin();
     }
 
     /// <summary>Hands over the events up to the next one of another partition. The call returns when they are finished.</summary>

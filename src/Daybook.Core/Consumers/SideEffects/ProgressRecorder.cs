@@ -113,14 +113,16 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
     }
 
     /// <summary>Moves the progress back. No run may deliver meanwhile. After a failure, the book may or may not have it.</summary>
-    public async Task RewindAsync(JournalOffset target, Epoch epoch, CancellationToken cancellationToken)
+    public async Task RewindAsync(JournalOffset target, IReadOnlyList<HandledRecord> ahead, Epoch epoch, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _rewinds);
         try
         {
             var handled = Current.Next;
             var state = await ChangeAsync(
-                found => (found ?? ProgressState.StartingAt(handled, epoch, book.Now)).Rewind(target, handled, epoch, book.Now),
+                found => ahead.Aggregate(
+                    (found ?? ProgressState.StartingAt(handled, epoch, book.Now)).Rewind(target, handled, epoch, book.Now),
+                    (rewound, each) => rewound.With(each, epoch)),
                 cancellationToken).ConfigureAwait(false);
             lock (_lock)
             {
@@ -128,7 +130,7 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
                     throw new DaybookException(ErrorCode.NotOwner, $"Partition {partition} has got another owner. Try again.");
                 _next = _recorded = _afterEffects = target;
                 _repeatsUntil = new(state.RepeatsUntil ?? 0);
-                Ahead = [];
+                Ahead = ahead;
             }
         }
         finally

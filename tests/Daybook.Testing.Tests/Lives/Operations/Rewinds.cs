@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>Rewinds a reaction to a time or a position, and compares the preview with the journals. The reaction usually stays paused, so
@@ -20,17 +22,21 @@ internal sealed class Rewinds(Life life)
         if (readable.Count == 0)
             return false;
         var start = readable[random.Next(readable.Count)];
+        var places = name == Billing.Name && Deployment.Outside.BillsInOrder ? await CommandPlaces.ReadAsync(Deployment.Book) : null;
         var (preview, least, most) = random.Next(2) == 0
-            ? await PreviewAsync(name, start.Metadata.Time.AddTicks(random.Next(-1, 2)), kept)
-            : await PreviewAsync(name, start);
+            ? await PreviewAsync(name, start.Metadata.Time.AddTicks(random.Next(-1, 2)), kept, places)
+            : await PreviewAsync(name, start, places);
         await Deployment.Scheduler.YieldAsync();
 
-        var handled = kept.FindAll(e => Concerns(name, e) && e.Position.Offset < HandledBy(name, e.Position.Partition));
-        var repeated = handled.FindAll(e => e.Position.Offset >= ShareOf(e).Target);
+        var passed = await PassedAsync(name, kept);
+        var handled = passed.FindAll(e => Concerns(name, e));
+        var repeated = handled.FindAll(IsRepeated);
         life.Log.Note($"  rewinds {name} by {preview.Events} events: {string.Join(", ", preview.Shares)}");
         Expect("counts", repeated.Count, preview.Events);
         Expect("lacks", "", NamesOf(handled.Except(repeated).Where(IsReadable).Where(least)));
         Expect("also has", "", NamesOf(repeated.Where(e => !most(e))));
+        var first = passed.Where(IsRepeated).Min(e => places?.Of(e)); // other events count too, because few of its own are in transactions
+        Expect("leaves out of its commands", "", NamesOf(passed.Where(e => places?.Of(e) >= first && IsReadable(e) && !IsRepeated(e))));
 
         await _pauses.CallAsync(random, admin => admin.RewindReactionAsync(preview));
         Note(name, repeated, handled.Except(repeated).Where(e => ShareOf(e).Target < ShareOf(e).Handled));
@@ -39,7 +45,11 @@ internal sealed class Rewinds(Life life)
         return repeated.Count > 0;
 
         RewindShare ShareOf(RecordedEvent e) => preview.Shares[e.Position.Partition.Value];
+
+        bool IsRepeated(RecordedEvent e) => e.Position.Offset >= ShareOf(e).Target && !ShareOf(e).Ahead.Contains(RecordOf(e));
     }
+
+    private static HandledRecord RecordOf(RecordedEvent e) => new(e.Position.Offset.Value, e.Metadata.CommandId.Value);
 
     private static string NamesOf(IEnumerable<RecordedEvent> events) => string.Join(", ", events.Select(Digest.NameOf));
 
@@ -50,24 +60,30 @@ internal sealed class Rewinds(Life life)
     }
 
     /// <summary>An imported event from the future may or may not start the rewind of its partition.</summary>
-    private async Task<Previewed> PreviewAsync(string name, DateTimeOffset time, List<RecordedEvent> kept)
+    private async Task<Previewed> PreviewAsync(string name, DateTimeOffset time, List<RecordedEvent> kept, CommandPlaces? places)
     {
         life.Log.Note($"  previews from {time:O}");
         var later = kept.FindAll(e => e.Metadata.Time >= time);
         var happened = later.FindAll(e => e.Metadata.Time <= Deployment.Calendar.GetUtcNow() && IsReadable(e));
-        return new(await Deployment.Book.Admin.PreviewRewindAsync(name, time), From(happened), From(later));
+        var preview = await Deployment.Book.Admin.PreviewRewindAsync(name, time);
+        return places is null ? new(preview, From(happened), From(later)) : new(preview, happened.Contains, _ => true);
 
         static Func<RecordedEvent, bool> From(List<RecordedEvent> events) =>
             e => events.Exists(first => first.Position.Partition == e.Position.Partition && first.Position.Offset <= e.Position.Offset);
     }
 
     /// <summary>Records from below level 0.5.0 have no fixed place among those of other partitions.</summary>
-    private async Task<Previewed> PreviewAsync(string name, RecordedEvent start)
+    private async Task<Previewed> PreviewAsync(string name, RecordedEvent start, CommandPlaces? places)
     {
         life.Log.Note($"  previews from {start.Position}");
         return new(await Deployment.Book.Admin.PreviewRewindAsync(name, start.Position), e => Follows(e) == true, e => Follows(e) != false);
 
-        bool? Follows(RecordedEvent e) => e.Position.Partition == start.Position.Partition ? e.Position.Offset >= start.Position.Offset
+        bool? Follows(RecordedEvent e) => places is null || !start.Sequence.IsStored ? FollowsByRecord(e)
+            : places.Of(e) - places.Of(start) is { } distance ? distance >= 0
+            : null;
+
+        bool? FollowsByRecord(RecordedEvent e) =>
+            e.Position.Partition == start.Position.Partition ? e.Position.Offset >= start.Position.Offset
             : !e.Sequence.IsStored && !start.Sequence.IsStored ? null
             : e.Sequence == start.Sequence ? e.Position.Partition.Value > start.Position.Partition.Value
             : e.Sequence > start.Sequence;
@@ -84,6 +100,19 @@ internal sealed class Rewinds(Life life)
         var features = Expected.Moments.SelectMany(moment => moment.Features).Concat(Expected.Features); // a restore unsends no mail
         foreach (var orders in features.OfType<Tenants>().SelectMany(tenants => tenants.Models).OfType<Orders>())
             orders.Rewound();
+    }
+
+    /// <summary>The events before a reaction's checkpoints, and those that it has handled ahead of them.</summary>
+    private async Task<List<RecordedEvent>> PassedAsync(string name, List<RecordedEvent> kept)
+    {
+        var passed = new List<RecordedEvent>();
+        foreach (var events in kept.GroupBy(e => e.Position.Partition))
+        {
+            var ahead = (await Deployment.Book.Storage.Value!.Progress.ReadAsync(name, events.Key, default))?.Ahead ?? [];
+            var checkpoint = HandledBy(name, events.Key);
+            passed.AddRange(events.Where(e => e.Position.Offset < checkpoint || ahead.Contains(RecordOf(e))));
+        }
+        return passed;
     }
 
     private JournalOffset HandledBy(string name, PartitionId partition) => Deployment.Book.Projections.Status
