@@ -113,7 +113,8 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
     }
 
     /// <summary>Moves the progress back. No run may deliver meanwhile. After a failure, the book may or may not have it.</summary>
-    public async Task RewindAsync(JournalOffset target, IReadOnlyList<HandledRecord> ahead, Epoch epoch, CancellationToken cancellationToken)
+    public async Task RewindAsync(
+        JournalOffset target, IReadOnlyList<HandledRecord> ahead, Epoch epoch, CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _rewinds);
         try
