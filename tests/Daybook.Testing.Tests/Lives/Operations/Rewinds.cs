@@ -21,8 +21,10 @@ internal sealed class Rewinds(Life life)
         var readable = kept.FindAll(IsReadable);
         if (readable.Count == 0)
             return false;
-        var start = readable[random.Next(readable.Count)];
         var places = name == Billing.Name && Deployment.Outside.BillsInOrder ? await CommandPlaces.ReadAsync(Deployment.Book) : null;
+        if (places is not null && readable.Exists(IsOfParticipant)) // only there does a cut by record differ for certain
+            readable = readable.FindAll(IsOfParticipant);
+        var start = readable[random.Next(readable.Count)];
         var (preview, least, most) = random.Next(2) == 0
             ? await PreviewAsync(name, start.Metadata.Time.AddTicks(random.Next(-1, 2)), kept, places)
             : await PreviewAsync(name, start, places);
@@ -48,6 +50,9 @@ internal sealed class Rewinds(Life life)
 
         bool IsRepeated(RecordedEvent e) => e.Position.Offset >= ShareOf(e).Target && !ShareOf(e).Ahead.Contains(RecordOf(e));
     }
+
+    private static bool IsOfParticipant(RecordedEvent e) =>
+        e.Metadata.Size.IsBranch && e.Metadata.Origin.Transaction.Coordinator != e.Position.Partition;
 
     private static HandledRecord RecordOf(RecordedEvent e) => new(e.Position.Offset.Value, e.Metadata.CommandId.Value);
 
