@@ -60,7 +60,7 @@ public sealed class StateReadModelTests(SharedPostgres postgres)
 
         public static Crate Create(Loaded e) => throw new InvalidOperationException("A crate is packed first.");
 
-        public Crate Apply(Loaded e) => new(true);
+        public Crate Apply(Loaded e) => this with { IsLoaded = true };
     }
 
     public sealed record Cart(int Crates)

@@ -24,8 +24,9 @@ public sealed class OrderedRewindTests
             var time = target.Recorded.Metadata.Time;
             var expected = all.SkipWhile(each => byTime ? each.Recorded.Metadata.Time < time : each.Rang.Command != target.Rang.Command);
             await admin.PauseConsumerAsync(Reaction).ConfigureAwait(false);
-            var preview = await (byTime ? admin.PreviewRewindAsync(Reaction, time)
-                : admin.PreviewRewindAsync(Reaction, target.Recorded.Position)).ConfigureAwait(false);
+            var preview = byTime
+                ? await admin.PreviewRewindAsync(Reaction, time).ConfigureAwait(false)
+                : await admin.PreviewRewindAsync(Reaction, target.Recorded.Position).ConfigureAwait(false);
             await admin.RewindReactionAsync(preview).ConfigureAwait(false);
 
             Assert.Equal(expected.Select(each => each.Rang), await ResumeAsync(cluster).ConfigureAwait(false));
