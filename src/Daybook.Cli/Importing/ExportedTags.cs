@@ -30,7 +30,8 @@ internal sealed class ExportedTags(ExportFile file) : IDisposable
     public void CheckComplete(Func<string, bool> hasGap)
     {
         var (number, stream) = _unbalanced.InOrder().Select(each => each.Value)
-            .SelectMany(seen => seen.Tags.Where((tag, i) => seen.Lines[i] < seen.Lines.Max() && !hasGap(tag)), (seen, tag) => (seen.Number, tag))
+            .SelectMany(seen => seen.Tags.Where((tag, i) => seen.Lines[i] < seen.Lines.Max() && !hasGap(tag)),
+                (seen, tag) => (seen.Number, tag))
             .DefaultIfEmpty().MinBy(each => each.Number);
         if (stream is not null)
             throw file.ErrorAt(number,
