@@ -1,5 +1,5 @@
 using System.Globalization;
-using Daybook.Core.Model;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Importing;
 
@@ -66,7 +66,7 @@ internal sealed class ExportedCommands(ExportFile file) : IDisposable
     {
         var (e, json) = (line.Event, line.Json);
         // A deletion removes the metadata of records that are left with only the engine's events.
-        int? hash = json.Transaction is not null && EngineEvents.Has(e.Type) ? null : HashOf(e.Metadata);
+        int? hash = json.Transaction is not null && EventJson.IsOfEngine(e.Type) ? null : HashOf(e.Metadata);
         var key = $"{e.Metadata.CommandId} {json.Transaction}";
         var open = json.Transaction is null ? null : _open[key];
         var hasOtherMetadata = hash is not null && open?.Hash is { } known && known != hash;

@@ -16,6 +16,9 @@ internal sealed partial record EventJson
     /// <inheritdoc cref="EngineEvents.IsPartitionStream(StreamId)"/>
     public static bool IsPartitionStream(StreamId stream) => EngineEvents.IsPartitionStream(stream);
 
+    /// <inheritdoc cref="EngineEvents.Has"/>
+    public static bool IsOfEngine(string type) => EngineEvents.Has(type);
+
     /// <summary>Whether a body has encrypted members.</summary>
     public static bool HasPersonalData(RecordedEvent recorded) => SealedBody.IndexIn(recorded.Data.Span) >= 0;
 
