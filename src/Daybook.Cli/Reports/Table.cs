@@ -14,7 +14,10 @@ internal static class Table
         var (widths, right) = (Array.ConvertAll(titles, title => title.Length), new bool[columns.Length]);
         var cells = rows.Select(row => Array.ConvertAll(columns, column => column.Value(row)));
         foreach (var (i, cell) in cells.SelectMany(row => row.Index()))
-            (widths[i], right[i]) = (Math.Max(widths[i], Text(cell).Length), right[i] || cell is int or long or Identifier);
+        {
+            widths[i] = Math.Max(widths[i], Text(cell).Length);
+            right[i] |= cell is int or long or Identifier;
+        }
         var lines = cells.Select(row => Array.ConvertAll(row, Text)).Prepend(titles);
         return lines.Select(line =>
             string.Join("  ", line.Select((cell, i) => right[i] ? cell.PadLeft(widths[i]) : cell.PadRight(widths[i]))).TrimEnd());

@@ -47,7 +47,8 @@ internal sealed class ReadinessHold(ProjectionOptions options, TimeProvider time
             if (_isOver || !_wasBehind)
                 return;
             var (projection, lag) = behind.MinBy(each => each.Lag.Kind);
-            (_why, _isParked) = ($"{projection.Label} {lag.Reason}", lag.Kind >= LagKind.Parked);
+            _why = $"{projection.Label} {lag.Reason}";
+            _isParked = lag.Kind >= LagKind.Parked;
             if (_moved?.Progress != progress)
                 _moved = (progress, time.GetTimestamp());
         }
