@@ -1,7 +1,6 @@
 using Daybook.Core.Features;
 using Daybook.Core.Tests.Tenants;
 using Daybook.Projections;
-using Daybook.Reactions;
 
 namespace Daybook.Core.Tests.Deletions;
 
@@ -53,7 +52,7 @@ public sealed class AggregateDeletionTests
         Assert.DoesNotContain((await club.Book.RejectionsOfAsync<Member>("ann")).Commands, each => each.Time > club.Now.AddSeconds(-700));
         await club.AcceptAsync(club.Book, s_ann with { Member = "eve" });
         Assert.DoesNotContain(club.Book.Projections.Status, status => status.Error is not null);
-    }, book => book.AddReaction<Undeliverable>());
+    }, book => book.AddReaction<TenantDeletionTests.Undeliverable>());
 
     [Fact]
     public void Dry_run_counts_what_goes_names_what_stays_and_changes_nothing() => ClubBook.Run(async club =>
@@ -183,7 +182,7 @@ public sealed class AggregateDeletionTests
 
         await club.PassAsync(5);
         Assert.All(club.Book.Projections.Status, status => Assert.Equal((ProjectionState.Running, 0), (status.State, status.Lag)));
-    }, book => book.AddProjection<Failing, Squad>());
+    }, book => book.AddProjection<TenantDeletionTests.Failing, Squad>());
 
     [Fact]
     public void Truncation_passes_deleted_personal_data_and_leaves_no_replaced_timer_behind() => ClubBook.Run(async club =>
@@ -274,23 +273,5 @@ public sealed class AggregateDeletionTests
         };
 
         public Joined? Apply(string key, Joined? document, ProjectedEvent projected) => projected.Body as Joined;
-    }
-
-    [Reaction("undeliverable")]
-    private sealed class Undeliverable : IReaction
-    {
-        public RetryPolicy Retry { get; } = new() { MaxAttempts = 1, Then = GiveUp.DeadLetter };
-
-        public bool Concerns(ProjectedEvent projected) => projected.Body is Joined;
-
-        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => throw new IOException("No mail.");
-    }
-
-    [Projection("failing")]
-    private sealed class Failing : IDocumentProjection<Squad>
-    {
-        public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Joined ? ["all"] : [];
-
-        public Squad? Apply(string key, Squad? document, ProjectedEvent projected) => throw new InvalidOperationException("No room.");
     }
 }

@@ -194,7 +194,7 @@ public sealed class TenantDeletionTests
     }
 
     [Reaction("undeliverable")]
-    private sealed class Undeliverable : IReaction
+    internal sealed class Undeliverable : IReaction
     {
         public RetryPolicy Retry { get; } = new() { MaxAttempts = 1, Then = GiveUp.DeadLetter };
 
@@ -204,7 +204,7 @@ public sealed class TenantDeletionTests
     }
 
     [Projection("failing")]
-    private sealed class Failing : IDocumentProjection<Squad>
+    internal sealed class Failing : IDocumentProjection<Squad>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Joined ? ["all"] : [];
 
