@@ -23,6 +23,7 @@ public sealed record Release(string Name, string Commit)
         new("0.3.0", "bbc1fea58d67eb636e395696dbf60a5c184c2ef9"),
         new("0.4.0", "2828167c4a967f110eebac99504ab3d689a171e4"),
         new("0.5.0", "2cb833321476bae04d1adf616012ef785c723fac"),
+        new("0.6.0", "3af7dcb524b32c467ec2acb72d68fcaa09654d64"),
     ];
 
     /// <summary>The version of the packages of this build.</summary>
