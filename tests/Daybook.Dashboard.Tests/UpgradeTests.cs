@@ -27,7 +27,7 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
         Assert.Contains("ok     level: The book is at level 0.2.0", await RunAsync(0, "doctor"), StringComparison.Ordinal);
         Assert.Contains("still roll Daybook back", await RunAsync(0, "upgrade", "status"), StringComparison.Ordinal);
 
-        Assert.Contains("now at level 0.6.0", await RunAsync(0, "upgrade", "finalize"), StringComparison.Ordinal);
+        Assert.Contains("now at level 0.7.0", await RunAsync(0, "upgrade", "finalize"), StringComparison.Ordinal);
 
         Assert.Contains("Nothing was changed", await RunAsync(0, "upgrade", "finalize"), StringComparison.Ordinal);
         Assert.Contains("journals: 0 of 4 partitions done", await RunAsync(0, "upgrade", "status"), StringComparison.Ordinal);
@@ -59,7 +59,7 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
 
         await ToolAsync(0, "repair", "--apply", "--book", _folder.Path);
 
-        Assert.Equal("0.6.0", await LevelAsync(_folder.Path));
+        Assert.Equal("0.7.0", await LevelAsync(_folder.Path));
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
 
         await ToolAsync(0, "upgrade", "finalize", "--book", $"{shop.Address}", "--token", "ada");
 
-        Assert.Equal("0.6.0", await LevelAsync($"{shop.Address}"));
+        Assert.Equal("0.7.0", await LevelAsync($"{shop.Address}"));
         Assert.Contains("\"finalize\"", Assert.Single(await shop.ActionsAsync()), StringComparison.Ordinal);
     }
 
@@ -119,7 +119,7 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
         Assert.False((await shop.Book.Admin.GetUpgradeStatusAsync()).IsFinalized);
         await level.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Finalize" }).ClickAsync();
 
-        await Expect(level).ToContainTextAsync("The book is at level 0.6.0, the newest");
+        await Expect(level).ToContainTextAsync("The book is at level 0.7.0, the newest");
         await Expect(level.GetByRole(AriaRole.Button)).ToHaveCountAsync(0);
         Assert.Empty(browser.Complaints);
     }

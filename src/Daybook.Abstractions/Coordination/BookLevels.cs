@@ -21,8 +21,11 @@ internal static class BookLevels
     /// <summary>Adds the stored forms that <c>docs/internals/journal-format.md</c> lists for this level.</summary>
     public static Version V06 { get; } = new(0, 6, 0);
 
+    /// <summary>Adds no stored form yet.</summary>
+    public static Version V07 { get; } = new(0, 7, 0);
+
     /// <summary>The level of a new book, and the highest that this release can open.</summary>
-    public static Version Newest => V06;
+    public static Version Newest => V07;
 
     /// <summary>The oldest release that leaves the side effects of a copy off.</summary>
     public static Version SideEffectsOff => V03;

@@ -7,7 +7,7 @@ namespace Daybook.Core.Tests.Upgrading;
 /// <summary>Raising the level of a running book.</summary>
 public sealed class FinalizeTests
 {
-    private const string RaisingRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.2.0","raising":"0.6.0"}""";
+    private const string RaisingRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.2.0","raising":"0.7.0"}""";
 
     [Fact]
     public async Task Standby_finalizes_and_the_owner_switches_formats_without_a_takeover()

@@ -9,7 +9,7 @@ public sealed class LevelTests
 {
     public const string OldRecord = """{"format":1,"naming":"Exact","mixed":false}""";
     public const string PreviousRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.3.0"}""";
-    public const string NewRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.6.0"}""";
+    public const string NewRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.7.0"}""";
 
     private const string FutureRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.9.0"}""";
 
@@ -21,9 +21,9 @@ public sealed class LevelTests
         await LevelBook.WriteAsync(book);
 
         var status = await book.Admin.GetUpgradeStatusAsync();
-        Assert.Equal(("0.6.0", true, 0), ($"{status.Level}", status.IsFinalized, status.PendingSteps.Count));
+        Assert.Equal(("0.7.0", true, 0), ($"{status.Level}", status.IsFinalized, status.PendingSteps.Count));
         Assert.Equal(NewRecord, await stores.RecordAsync(BookKeys.Naming));
-        Assert.StartsWith("""{"format":7,"level":"0.6.0","epoch":""", await stores.RecordAsync("journals/1"), StringComparison.Ordinal);
+        Assert.StartsWith("""{"format":7,"level":"0.7.0","epoch":""", await stores.RecordAsync("journals/1"), StringComparison.Ordinal);
         Assert.Equal([10], await stores.FormatsAsync());
         Assert.DoesNotContain(stores.Log.Lines, line => line.Contains("level", StringComparison.Ordinal));
     }

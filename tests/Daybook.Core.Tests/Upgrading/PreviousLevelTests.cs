@@ -22,7 +22,7 @@ public sealed class PreviousLevelTests
         Assert.True(await book.Admin.GetUpgradeStatusAsync() is { IsFinalized: false, PendingSteps: [] });
 
         await stores.FinalizeAsync(book);
-        await JournalsReachAsync(stores, "0.6.0");
+        await JournalsReachAsync(stores, "0.7.0");
     }
 
     [Fact]

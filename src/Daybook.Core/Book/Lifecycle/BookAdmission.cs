@@ -2,53 +2,85 @@ using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Core.Upgrade;
 using Daybook.Reactions;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
 /// <summary>
 /// Compares a model with the stored book, and records what is new. It is part of opening the store, so until it ends a process can neither
-/// own a partition nor send a request, and is not ready. Every check that can refuse a model belongs here.
+/// own a partition nor send a request, and is not ready. Every check that can refuse a model belongs here. The order is fixed:
+/// <list type="number">
+/// <item>The checks. They write nothing, so after a refusal the release that wrote the book still opens it. They may run twice, the first
+/// time on read-only stores.</item>
+/// <item>What a book below level 0.6.0 must record before it is raised. After a crash, this runs again.</item>
+/// <item>The raise to level 0.6.0.</item>
+/// <item>All other records.</item>
+/// </list>
 /// </summary>
-/// <param name="storage">The book. Admission needs no owner, and does not disturb one.</param>
+/// <param name="storage">The book as it was found; see <see cref="StoredBook.FoundLevel"/> and <see cref="StoredBook.IsNew"/>. Admission
+/// needs no owner, and does not disturb one.</param>
 /// <param name="plan">What the process was started with.</param>
 internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
 {
     private readonly StoredStreams _streams = new(storage, plan.Scheduler);
+    private (BookModel Model, ShapeCheck Shapes) _checked;
+
+    /// <summary>Receives what the checks find.</summary>
+    public ILogger Logger { get; init; } = plan.Logger;
 
     private bool SendsCommands => plan.Seams.Network is not null;
 
-    /// <summary>Admits the model that the process starts with.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is refused, and nothing was recorded.</exception>
-    public async ValueTask AdmitProcessAsync(CancellationToken cancellationToken)
+    /// <summary>Checks the model that the process starts with, and writes nothing.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is refused.</exception>
+    public async ValueTask CheckProcessAsync(CancellationToken cancellationToken)
     {
         var model = plan.Models.Now;
         OrderChecks.RequireLevel(plan.ReadModels.Classes.Select(each => each.Class), plan.Map.Count, storage.Level);
         if (plan.Seams.IsChecked)
             await DeclaredCategories.RequireKnownAsync(model, plan.ReadModels.Classes, _streams, cancellationToken).ConfigureAwait(false);
-        await AdmitAsync(model, replaced: null, records: true, cancellationToken).ConfigureAwait(false);
-        if (SendsCommands && !model.Shapes.IsTrial)
-            await new NewReactions(storage, plan.Time).RecordAsync(plan.ReadModels.Reactions, cancellationToken).ConfigureAwait(false);
-        plan.Models.Members = new MemberGuard(new FollowedShapes(storage.Coordinator, plan.Scheduler).ReadAsync)
+        await CheckModelAsync(model, replaced: null, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Records what <see cref="CheckProcessAsync"/> has accepted.</summary>
+    /// <returns>The book with its id and its new level.</returns>
+    public async ValueTask<StoredBook> RecordProcessAsync(Random random, CancellationToken cancellationToken)
+    {
+        if (storage.FoundLevel < BookLevels.V06)
+            await RecordBeforeRaiseAsync(cancellationToken).ConfigureAwait(false);
+        var book = await storage.EstablishAsync(plan.KeyNaming, random, cancellationToken).ConfigureAwait(false);
+        await RecordModelAsync(cancellationToken).ConfigureAwait(false);
+        if (SendsCommands && !_checked.Model.Shapes.IsTrial)
+            await new NewReactions(book, plan.Time).RecordAsync(plan.ReadModels.Reactions, cancellationToken).ConfigureAwait(false);
+        if (plan.ClaimsIds)
+            await book.BeginClaimPeriodIfNewAsync(cancellationToken).ConfigureAwait(false);
+        plan.Models.Members = new MemberGuard(new FollowedShapes(book.Coordinator, plan.Scheduler).ReadAsync)
         {
             Address = plan.Seams.Network?.ListensAt,
-            RecordsAllSentTypes = storage.Level >= BookLevels.V06,
+            RecordsAllSentTypes = book.Level >= BookLevels.V06,
         };
+        return book;
     }
 
     /// <summary>Admits the model that a change of plugins results in.</summary>
     /// <param name="model">The next model.</param>
     /// <param name="records">False to find out only whether it would be admitted.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <inheritdoc cref="AdmitProcessAsync" path="/exception"/>
-    public ValueTask AdmitPluginsAsync(BookModel model, bool records, CancellationToken cancellationToken) =>
-        AdmitAsync(model, plan.Models.Now, records, cancellationToken);
+    /// <inheritdoc cref="CheckProcessAsync" path="/exception"/>
+    public async ValueTask AdmitPluginsAsync(BookModel model, bool records, CancellationToken cancellationToken)
+    {
+        await CheckModelAsync(model, plan.Models.Now, cancellationToken).ConfigureAwait(false);
+        if (records)
+            await RecordModelAsync(cancellationToken).ConfigureAwait(false);
+    }
 
-    private async ValueTask AdmitAsync(BookModel model, BookModel? replaced, bool records, CancellationToken cancellationToken)
+    /// <summary>The checks of the first model and of each change of plugins.</summary>
+    private async ValueTask CheckModelAsync(BookModel model, BookModel? replaced, CancellationToken cancellationToken)
     {
         if (plan.Seams.IsChecked)
-            await ExposedKeyCheck.RunAsync(model, _streams, plan.Logger, cancellationToken).ConfigureAwait(false);
-        var check = new ShapeCheck(storage, model.Shapes)
+            await ExposedKeyCheck.RunAsync(model, _streams, Logger, cancellationToken).ConfigureAwait(false);
+        var shapes = new ShapeCheck(storage, model.Shapes)
         {
             IsWriting = replaced is not null,
             SendsCommands = SendsCommands,
@@ -57,11 +89,24 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
             Streams = _streams,
             Renames = new(model, _streams, category => IsGivenUp(category, replaced)),
         };
-        await check.AdmitAsync(plan.Logger, records, cancellationToken).ConfigureAwait(false);
-        if (!records)
-            return;
-        TimerTwins.LinkRecorded(model, check.EarlierKeys, plan.Logger);
-        await FoldChanges.AdmitAsync(storage, model, check.Earlier, plan.Logger, cancellationToken).ConfigureAwait(false);
+        await shapes.RequireAsync(Logger, cancellationToken).ConfigureAwait(false);
+        _checked = (model, shapes);
+    }
+
+    /// <summary>What only a book below level 0.6.0 gets.</summary>
+    private async ValueTask RecordBeforeRaiseAsync(CancellationToken cancellationToken)
+    {
+        var expires = plan.Features.Services.OfType<IExpiresEvents>().Any();
+        await DeletedEventsWarning.RunAsync(storage, expires, Logger, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The records of the first model and of each change of plugins.</summary>
+    private async ValueTask RecordModelAsync(CancellationToken cancellationToken)
+    {
+        var (model, shapes) = _checked;
+        await shapes.RecordAsync(Logger, cancellationToken).ConfigureAwait(false);
+        TimerTwins.LinkRecorded(model, shapes.EarlierKeys, Logger);
+        await FoldChanges.AdmitAsync(storage, model, shapes.Earlier, Logger, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>A category that a model lacks may belong to a plugin that is not loaded yet.</summary>

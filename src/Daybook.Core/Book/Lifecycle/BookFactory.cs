@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Upgrade;
@@ -56,23 +57,21 @@ internal static partial class BookFactory
 
     private static async ValueTask<StoredBook> OpenStorageAsync(BookPlan plan, CancellationToken cancellationToken)
     {
-        var expires = plan.Features.Services.OfType<IExpiresEvents>().Any();
-        var storage = await StoredBook.OpenAsync(
+        var storage = await StoredBook.AttachAsync(
             async token => plan.Jobs.IncludeJobsOf(await plan.Ledgers(token).ConfigureAwait(false)),
             async token => plan.Jobs.IncludeJobsOf(await plan.Coordinator(token).ConfigureAwait(false)),
-            plan.Tiers is not { } tiers ? null : (ledgers, records) =>
-                plan.Jobs.IncludeJobsOf(tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, plan.Time, plan.Logging)),
-            ledgers => Check(plan.Limits, ledgers), plan.Map, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken,
-            book => DeletedEventsWarning.RunAsync(book, expires, plan.Logger, cancellationToken)).ConfigureAwait(false);
+            cancellationToken, ledgers => Check(plan.Limits, ledgers)).ConfigureAwait(false);
         try
         {
+            var random = plan.Scheduler.NewRandom();
+            storage = await storage.InspectAsync(TiersOf(plan), plan.Map, plan.KeyNaming, random, cancellationToken).ConfigureAwait(false);
             if (plan.Seams.Network?.ListensAt is { } address)
                 storage.Advertise(address);
             if (plan.IsSpread)
                 await MixedCluster.RefuseAsync(storage, cancellationToken).ConfigureAwait(false);
-            await new BookAdmission(storage, plan).AdmitProcessAsync(cancellationToken).ConfigureAwait(false);
-            if (plan.ClaimsIds)
-                await storage.BeginClaimPeriodIfNewAsync(cancellationToken).ConfigureAwait(false);
+            var admission = new BookAdmission(storage, plan);
+            await admission.CheckProcessAsync(cancellationToken).ConfigureAwait(false);
+            storage = await admission.RecordProcessAsync(random, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -87,6 +86,10 @@ internal static partial class BookFactory
             LogMixedNaming(plan.Logger);
         return storage;
     }
+
+    private static Func<ILedgerStore, ICoordinator, ILedgerStore>? TiersOf(BookPlan plan) => plan.Tiers is not { } tiers ? null
+        : (ledgers, records) =>
+            plan.Jobs.IncludeJobsOf(tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, plan.Time, plan.Logging));
 
     private static void Check(PartitionLimits limits, ILedgerStore ledgers)
     {

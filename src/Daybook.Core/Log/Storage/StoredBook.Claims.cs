@@ -44,14 +44,12 @@ internal sealed partial record StoredBook
     /// <summary>The same for a book that has had no owner yet. Call it before this process takes a partition over.</summary>
     public async Task BeginClaimPeriodIfNewAsync(CancellationToken cancellationToken)
     {
-        if (Level >= BookLevels.V06 && await IsNewAsync().ConfigureAwait(false))
+        if (IsNew && Level >= BookLevels.V06)
         {
-            await CheckOwnersAsync(IsNewAsync, marked => marked with { State = ClaimState.Always }, cancellationToken)
+            await CheckOwnersAsync(
+                () => HasNoJournalsAsync(cancellationToken), marked => marked with { State = ClaimState.Always }, cancellationToken)
                 .ConfigureAwait(false);
         }
-
-        async Task<bool> IsNewAsync() =>
-            (await Coordinator.ListAsync(BookKeys.Journals, cancellationToken).ConfigureAwait(false)).Count == 0;
     }
 
     /// <summary>Stores for how long a period has lasted, unless it has ended or a higher age is stored.</summary>

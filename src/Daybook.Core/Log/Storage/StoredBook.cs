@@ -30,6 +30,12 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     /// <summary>Its level when it was opened. <see cref="CurrentLevel"/> follows it from there.</summary>
     public Version Level { get; init; } = BookLevels.V02;
 
+    /// <summary>The level that it had before this process migrated it. Otherwise the same as <see cref="Level"/>.</summary>
+    public Version FoundLevel { get; init; } = BookLevels.V02;
+
+    /// <summary>Whether no partition had ever had an owner when it was opened.</summary>
+    public bool IsNew { get; init; }
+
     /// <summary>Whether its reactions, outlets and timers were off when it was opened.</summary>
     public bool HadSideEffectsOff { get; init; }
 
@@ -93,40 +99,6 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
 
         static T Decorated<T>(T opened)
             where T : class => Decorator.Value is { } decorate ? (T)decorate(opened) : opened;
-    }
-
-    /// <summary>Opens the book for writing, and creates it in empty stores. If that fails, nothing stays open.</summary>
-    public static async ValueTask<StoredBook> OpenAsync(
-        Func<CancellationToken, ValueTask<ILedgerStore>> ledgers, Func<CancellationToken, ValueTask<ICoordinator>> coordinator,
-        Func<ILedgerStore, ICoordinator, ILedgerStore>? tiers,
-        Action<ILedgerStore> check, PartitionMap map, KeyNaming? choice, Random random, CancellationToken cancellationToken,
-        Func<StoredBook, ValueTask>? identified = null)
-    {
-        var book = await AttachAsync(ledgers, coordinator, cancellationToken, check).ConfigureAwait(false);
-        try
-        {
-            var (layout, records) = (new PartitionsRecord(map, (book.Ledgers as RelocatedLedgers)?.Relocation), book.Coordinator);
-            if (tiers is not null)
-                book = book.Through(tiers(book.Ledgers, records));
-            var unnamed = await book.AuditAsync(tiers is not null, cancellationToken).ConfigureAwait(false);
-            await layout.EstablishAsync(records, cancellationToken).ConfigureAwait(false);
-            book = book with
-            {
-                Unnamed = unnamed,
-                Id = await BookIdentity.EstablishAsync(records, random, cancellationToken).ConfigureAwait(false),
-                Former = await FormerPositions.ReadAsync(records, cancellationToken).ConfigureAwait(false),
-            };
-            if (identified is not null)
-                await identified(book).ConfigureAwait(false);
-            var (naming, level) = await NamingRecord.EstablishAsync(book.Ledgers, records, choice, cancellationToken).ConfigureAwait(false);
-            var isOff = await book.AreSideEffectsOffAsync(cancellationToken).ConfigureAwait(false);
-            return book with { Naming = naming, Level = level.Level, HadSideEffectsOff = isOff };
-        }
-        catch
-        {
-            await book.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
     }
 
     /// <summary>The number of partitions of the book in a coordinator; null if there is no book.</summary>
@@ -323,19 +295,4 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
         new BookPromotion(this, to, finish).RunAsync(prepare, stop, cancellationToken);
 
     public ValueTask DisposeAsync() => Parts.DisposeAsync();
-
-    private async ValueTask<IReadOnlyList<FoundLedger>> AuditAsync(bool hasTiers, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await new LedgerAudit(Ledgers, Coordinator).RunAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException mismatch) when (mismatch.Code == ErrorCode.Corrupted)
-        {
-            await ExpectNotDeletedAsync(cancellationToken).ConfigureAwait(false); // an interrupted deletion looks like damage
-            if (!hasTiers)
-                await new OffloadedLedgers(Coordinator).ExpectNoneAsync(cancellationToken).ConfigureAwait(false);
-            throw;
-        }
-    }
 }

@@ -9,6 +9,8 @@ namespace Daybook.Core.Features;
 /// <param name="model">The types of the release.</param>
 internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
 {
+    private (ShapePlan Plan, ShapeRecords Found, KeyCheck Keys)? _accepted;
+
     /// <summary>Whether commands travel between processes.</summary>
     public bool SendsCommands { get; init; }
 
@@ -64,33 +66,40 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         return keys;
     }
 
-    /// <summary>Call it before the release stores a value.</summary>
-    /// <param name="logger">Receives warnings.</param>
-    /// <param name="records">False to find out only whether the release would be admitted.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <summary>Checks the release, and writes nothing.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a type has changed incompatibly.</exception>
-    public async ValueTask AdmitAsync(ILogger logger, bool records, CancellationToken cancellationToken)
+    public async ValueTask RequireAsync(ILogger logger, CancellationToken cancellationToken)
     {
-        while (!model.IsTrial)
-        {
-            var (plan, found) = await CompareAsync(cancellationToken).ConfigureAwait(false);
-            var keys = await CompareKeysAsync(found, cancellationToken).ConfigureAwait(false);
-            var refusals = keys.Refusals.Select(each => each.Message).Prepend(plan.Refusal).OfType<string>().ToList();
-            if (refusals.Count > 0)
-                throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', refusals));
-            plan.Additions.AddRange(keys.Additions);
-            if (Snapshots is not null)
-                await Snapshots.RequireReadableAsync(plan.ChangedStates, cancellationToken).ConfigureAwait(false);
-            if (Renames is not null)
-                await Renames.RequireNoneAsync(logger, cancellationToken).ConfigureAwait(false);
-            if (!records)
-                return;
-            if (!await found.TryAddAsync(storage.Coordinator, plan.Additions, cancellationToken).ConfigureAwait(false))
-                continue;
-            plan.Rollbacks.ForEach(rollback => LogRollback(logger, rollback.Message));
-            keys.Warnings.ForEach(warning => LogNames(logger, warning));
-            plan.Timers.ForEach(command => LogTimers(logger, command.Message));
+        if (model.IsTrial)
             return;
+        var (plan, found) = await CompareAsync(cancellationToken).ConfigureAwait(false);
+        var keys = await CompareKeysAsync(found, cancellationToken).ConfigureAwait(false);
+        var refusals = keys.Refusals.Select(each => each.Message).Prepend(plan.Refusal).OfType<string>().ToList();
+        if (refusals.Count > 0)
+            throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', refusals));
+        plan.Additions.AddRange(keys.Additions);
+        if (Snapshots is not null)
+            await Snapshots.RequireReadableAsync(plan.ChangedStates, cancellationToken).ConfigureAwait(false);
+        if (Renames is not null)
+            await Renames.RequireNoneAsync(logger, cancellationToken).ConfigureAwait(false);
+        _accepted = (plan, found, keys);
+    }
+
+    /// <summary>Records what <see cref="RequireAsync"/> has accepted, and checks again if the records have changed since. Call it before
+    /// the release stores a value.</summary>
+    /// <inheritdoc cref="RequireAsync" path="/exception"/>
+    public async ValueTask RecordAsync(ILogger logger, CancellationToken cancellationToken)
+    {
+        while (_accepted is var (plan, found, keys))
+        {
+            if (await found.TryAddAsync(storage.Coordinator, plan.Additions, cancellationToken).ConfigureAwait(false))
+            {
+                plan.Rollbacks.ForEach(rollback => LogRollback(logger, rollback.Message));
+                keys.Warnings.ForEach(warning => LogNames(logger, warning));
+                plan.Timers.ForEach(command => LogTimers(logger, command.Message));
+                return;
+            }
+            await RequireAsync(logger, cancellationToken).ConfigureAwait(false);
         }
     }
 

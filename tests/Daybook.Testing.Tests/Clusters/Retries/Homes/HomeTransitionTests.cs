@@ -52,7 +52,7 @@ public sealed class HomeTransitionTests
 
         await home.Nodes[0].Book!.Admin.FinalizeUpgradeAsync();
         ids.AddRange(await SendEverywhereAsync(home));
-        await home.UntilAsync(() => home.Nodes.All(node => node.Node!.Level == BookLevels.V06));
+        await home.UntilAsync(() => home.Nodes.All(node => node.Node!.Level == BookLevels.Newest));
 
         await RetryEverywhereAsync(home, ids);
         await ExpectSurveyForOnePeriodAsync(home);
