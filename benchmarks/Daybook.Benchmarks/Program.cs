@@ -44,7 +44,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["simulated-transfer"] = new SimulatedTransferScenario(),
     ["simulated-failover"] = new SimulatedFailoverScenario(),
     ["simulated-overload"] = new SimulatedOverloadScenario(),
-#if !WITHOUT_EDITION
+#if !WITHOUT_BALANCER
     ["simulated-application"] = new Daybook.Benchmarks.Simulation.Capacity.SimulatedApplicationScenario(),
     ["simulated-catchup"] = new Daybook.Benchmarks.Simulation.Capacity.SimulatedCatchUpScenario(),
 #endif

@@ -134,6 +134,7 @@ public sealed class DisposalTests
         }
     }
 
+    [Authorizes(false)]
     private sealed class Audit(Service service) : Tracked(service), ICommandBehavior, IDisposable
     {
         public ValueTask<Outcome> HandleAsync(
@@ -142,6 +143,7 @@ public sealed class DisposalTests
         public void Dispose() => End();
     }
 
+    [Authorizes(false)]
     private sealed class Unmakeable(Uri missing) : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(

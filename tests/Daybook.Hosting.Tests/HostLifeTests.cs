@@ -144,6 +144,7 @@ public sealed class HostLifeTests
     private static async Task PutAsync(IServiceProvider services) => Assert.IsType<Outcome.Accepted>(
         await services.GetRequiredService<IDaybook>().SendAsync(new Put("a", 1), new CommandId(Guid.NewGuid())));
 
+    [Authorizes(false)]
     private sealed class SlowToEnd(TaskCompletionSource gate) : ICommandBehavior, IAsyncDisposable
     {
         public ValueTask<Outcome> HandleAsync(

@@ -67,6 +67,7 @@ public sealed class ScopedClassTests
         public void Dispose() => IsDisposed = true;
     }
 
+    [Authorizes(false)]
     private sealed class Audit(Uses uses, Unit unit) : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(object command, CommandId id, CommandOptions options, NextBehavior next,

@@ -30,6 +30,7 @@ public sealed class VisitsDb(DbContextOptions<VisitsDb> options) : DbContext(opt
 
 /// <summary>A seeded bug: each attempt of the relay has a new id. Only a fault between a command and the deletion of its row shows it.
 /// </summary>
+[Authorizes(false)]
 public sealed class UnstableIds(IServiceProvider services) : ICommandBehavior
 {
     public ValueTask<Outcome> HandleAsync(

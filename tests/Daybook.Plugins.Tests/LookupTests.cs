@@ -60,6 +60,7 @@ public sealed class LookupTests
                 public IEnumerable<string> KeysOf(ProjectedEvent e, IDocuments<Row> rows) => [rows.Find("a") is null ? "a" : "b"];
                 public Row? Apply(string key, Row? row, ProjectedEvent e, IDocuments<Row> rows) => new(rows.Find("a")?.Value + 1 ?? 7);
             }
+            [Authorizes(false)]
             public sealed class Limit(IReadModel<Row> rows) : ICommandBehavior
             {
                 public async ValueTask<Outcome> HandleAsync(object c, CommandId id, CommandOptions o, NextBehavior n, CancellationToken t)

@@ -85,6 +85,7 @@ public sealed class ServicesTests
             protected Logged(Channel<string> log) => (Log = log).Writer.TryWrite($"+{GetType().Name} {{version}}");
             public void Dispose() => Log!.Writer.TryWrite($"-{GetType().Name} {{version}}");
         }
+        [Authorizes(false)]
         public sealed class Passing(Channel<string> log) : Logged(log), ICommandBehavior
         {
             public ValueTask<Outcome> HandleAsync(object c, CommandId id, CommandOptions o, NextBehavior next, CancellationToken t) =>
@@ -115,6 +116,7 @@ public sealed class ServicesTests
             public void Use() => ObjectDisposedException.ThrowIf(_ended, this);
             public void Dispose() => _ended = log.Writer.TryWrite("{{name}} {{version}} ends");
         }
+        [Authorizes(false)]
         public sealed class Waiting(Own own, SemaphoreSlim gate, Channel<string> log, IReadModel<Seen> read) : ICommandBehavior
         {
             public async ValueTask<Outcome> HandleAsync(object c, CommandId id, CommandOptions options, NextBehavior next, CancellationToken token)

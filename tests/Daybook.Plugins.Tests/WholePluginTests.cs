@@ -148,6 +148,7 @@ public sealed class WholePluginTests
             public ValueTask<Price> PrepareAsync(Buy c, CommandId id, CommandOptions options, CancellationToken token) =>
                 new(new Price(prices.Of(c.Item)));
         }
+        [Authorizes(false)]
         public sealed class Signing : ICommandBehavior
         {
             public ValueTask<Outcome> HandleAsync(

@@ -5,8 +5,8 @@ namespace Daybook;
 /// </summary>
 /// <remarks>
 /// This matters when a command that already has a recorded outcome is retried. If an authorizing behavior fails, the sender always gets the
-/// failure. If any other behavior fails, the sender gets the recorded outcome. Without this attribute, Daybook looks for words such as
-/// <c>Auth</c> or <c>Role</c> in the class name, the rejection reason and the exception name.
+/// failure. If any other behavior fails, the sender gets the recorded outcome. An <see cref="ICommandBehavior"/> must have this attribute.
+/// A MediatR behavior without it is judged by words such as <c>Auth</c> or <c>Role</c> in the names of its class and its failure.
 /// </remarks>
 /// <param name="value">False for a behavior that only validates, limits or observes.</param>
 [AttributeUsage(AttributeTargets.Class)]

@@ -35,7 +35,7 @@ public interface IDocumentProjection<TDocument>
     /// <summary>
     /// Applies an event to a document, and returns the new document or null to delete it. It must be pure, and is called once per key.
     /// </summary>
-    /// <remarks>In the edition, calls for different keys may overlap, unless the class has a field or a service.</remarks>
+    /// <remarks>Calls for different keys may overlap, unless the class has a field or a service.</remarks>
     /// <param name="key">One of the keys returned for the event.</param>
     /// <param name="document">The document before; null when there is none.</param>
     /// <param name="projected">The event.</param>

@@ -89,8 +89,7 @@ public interface IProjections
 
     /// <summary>Stops reporting that a read model got its events out of order. It does not correct the read model.</summary>
     /// <remarks>The book records this for the current build only. It clears <see cref="ProjectionStatus.IsOutOfOrder"/>.</remarks>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the build has its order, the projection uses the
-    /// edition, or the book is below level 0.6.0.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the build has its order.</exception>
     ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 }

@@ -3,12 +3,7 @@ namespace Daybook.Projections;
 /// <summary>The order in which a projection gets the events of different streams. Each stream's events are always in order.</summary>
 public enum ProjectionOrder
 {
-    /// <summary>
-    /// The default: <see cref="ByCommand"/> in a project that sets <c>DaybookEdition</c>. Otherwise Daybook guesses from the code.
-    /// </summary>
-    /// <remarks>
-    /// It guesses <see cref="ByRecord"/> if the code reads event positions or cannot be inspected, and logs a warning.
-    /// </remarks>
+    /// <summary>The default, which is <see cref="ByCommand"/>.</summary>
     Automatic,
 
     /// <summary>Events from all partitions arrive in one book-wide order, with each command's events together.</summary>

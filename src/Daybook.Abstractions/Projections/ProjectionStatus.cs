@@ -116,8 +116,9 @@ public sealed record ProjectionStatus
 
     /// <summary>The <see cref="Error"/>, or else the cause and remedy for <see cref="IsOutOfOrder"/>.</summary>
     internal string? Problem => Error is not null || !IsOutOfOrder ? Error
-        : $"The build runs {Order}, so its rows may be wrong. {OrderReason} Rebuild it, or raise its Version. If its rows do not " +
-            $"depend on the order, run 'daybook projections accept {Projection.Name} --order' or call IProjections.AcceptOrderAsync.";
+        : $"The build runs {Order}, so its rows may be wrong. {OrderReason} If the book still has all its events, rebuild it or raise " +
+            "its Version. If its rows do not depend on the order, " +
+            $"run 'daybook projections accept {Projection.Name} --order' or call IProjections.AcceptOrderAsync.";
 
     /// <summary>Whether it waits for an operator to turn the book's side effects on. It is then behind, but not stuck.</summary>
     internal bool IsOff { get; init; }

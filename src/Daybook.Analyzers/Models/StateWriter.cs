@@ -51,7 +51,7 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
                 new() { {{string.Join(", ", applied)}} }{{Unique(state)}});
             """);
         if (isPlainClass)
-            findings.Write($"model.AsPlainClass<{type}>(setsId: {(folds.IsPlainClass ? "true" : "false")});");
+            findings.Write($"model.AsPlainClass<{type}>();");
         if (isWrapped)
             findings.Write($"model.WithContext<{type}>();");
         if (deletions.Length > 0)

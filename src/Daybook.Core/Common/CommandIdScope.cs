@@ -15,8 +15,7 @@ public enum CommandIdScope
 
     /// <summary>Searches all partitions for a duplicate of every command's id.</summary>
     /// <remarks>
-    /// On silos and spread replicas, each command then takes one more round trip, and waits while any partition has no owner. In the
-    /// edition it writes to one other partition instead, and waits only for that.
+    /// On silos and spread replicas, each command then also writes to one other partition, and waits for that.
     /// </remarks>
     Book,
 

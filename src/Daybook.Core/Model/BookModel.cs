@@ -26,9 +26,6 @@ internal sealed class BookModel(
     /// <summary>What looks wrong in it, but does not keep the book from opening.</summary>
     public ModelWarnings Warnings { get; init; } = new();
 
-    /// <summary>Chooses the rules for the whole book. A single type follows <see cref="Edition.Of"/>.</summary>
-    public Edition Edition { get; init; }
-
     public IEnumerable<CommandBinding> Commands => _commands.Values;
 
     /// <summary>The <c>Read</c> methods by the type of their query. They are apart from the commands, so no gateway serves them.</summary>

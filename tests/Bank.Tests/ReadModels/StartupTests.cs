@@ -7,7 +7,7 @@ namespace Bank.Tests.ReadModels;
 public sealed class StartupTests
 {
     [Fact]
-    public async Task Bank_needs_no_guess_although_it_has_no_edition()
+    public async Task Bank_starts_without_a_warning()
     {
         using var log = new LogLines();
 

@@ -62,7 +62,7 @@ public sealed class StampedIncident
 }
 
 /// <summary>The same class for the book.</summary>
-[Aggregate("stamped-incident"), DaybookEdition(1)]
+[Aggregate("stamped-incident")]
 public sealed class PortedIncident
 {
     public Guid Id { get; set; }

@@ -123,6 +123,7 @@ public sealed class PermanentIdTests : IAsyncLifetime
         }
     }
 
+    [Authorizes(false)]
     private sealed class WithoutOptions : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(

@@ -1,17 +1,12 @@
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
-using Daybook.Servers;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Core.Tests.Commands;
 
 /// <summary>Which failures of a behavior reach the sender of a retry.</summary>
-public sealed class AuthorizingBehaviorTests : IDisposable
+public sealed class AuthorizingBehaviorTests
 {
-    private readonly LogLines _log = new();
-
-    public void Dispose() => _log.Dispose();
-
     [Theory]
     [InlineData("JWTAuthFilter")]
     [InlineData("OAuth2Behavior`1")]
@@ -22,8 +17,7 @@ public sealed class AuthorizingBehaviorTests : IDisposable
     [InlineData("NOT_SIGNED_IN")]
     [InlineData("accessdenied")]
     [InlineData("missing permissions")]
-    public void Whole_words_suggest_authorization(string name) =>
-        Assert.Equal((true, false), (AuthorizationWords.Suggest(name), AuthorizationWords.SuggestedFormerly(name)));
+    public void Whole_words_suggest_authorization(string name) => Assert.True(AuthorizationWords.Suggest(name));
 
     [Theory]
     [InlineData("CatalogInventoryCheck")]
@@ -31,8 +25,7 @@ public sealed class AuthorizingBehaviorTests : IDisposable
     [InlineData("PerMinuteLimit")]
     [InlineData("accessory-sold-out")]
     [InlineData("BadmintonCourtException")]
-    public void Parts_of_words_do_not(string name) =>
-        Assert.Equal((false, true), (AuthorizationWords.Suggest(name), AuthorizationWords.SuggestedFormerly(name)));
+    public void Parts_of_words_do_not(string name) => Assert.False(AuthorizationWords.Suggest(name));
 
     [Fact]
     public async Task Declaration_overrides_every_name()
@@ -42,7 +35,6 @@ public sealed class AuthorizingBehaviorTests : IDisposable
         await Assert.ThrowsAsync<TimeoutException>(() => RetryAsync<Gate>(new TimeoutException()));
         Assert.IsType<Outcome.Accepted>(await RetryAsync<LoginQuota>("not-allowed"));
         Assert.IsType<Outcome.Accepted>(await RetryAsync<LoginQuota>(new PermissionQuotaException()));
-        Assert.DoesNotContain(_log.Lines, AsksForDeclaration);
     }
 
     [Fact]
@@ -53,32 +45,8 @@ public sealed class AuthorizingBehaviorTests : IDisposable
     }
 
     [Fact]
-    public async Task Class_that_an_earlier_release_takes_for_authorization_is_reported_at_startup_and_when_overruled()
-    {
-        Assert.IsType<Outcome.Accepted>(await RetryAsync<PetroleumQuota>("sold-out"));
-        Assert.Equal(2, _log.Lines.Where(AsksForDeclaration).Count(line => line.Contains("PetroleumQuota", StringComparison.Ordinal)));
-    }
-
-    [Fact]
-    public async Task Reason_that_an_earlier_release_takes_for_a_denial_is_reported()
-    {
-        Assert.IsType<Outcome.Accepted>(await RetryAsync<Limit>("sold-out"));
-        Assert.IsType<Outcome.Rejected>(await RetryAsync<Limit>("no-role"));
-        Assert.DoesNotContain(_log.Lines, AsksForDeclaration);
-        Assert.IsType<Outcome.Accepted>(await RetryAsync<Limit>("norole"));
-        Assert.Contains("'norole'", Assert.Single(_log.Lines, AsksForDeclaration), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Nothing_is_reported_if_a_later_behavior_denies_the_retry()
-    {
-        Assert.IsType<Outcome.Rejected>(await RetryAsync<Limit>("norole", book => book.AddBehavior<Gate>()));
-        Assert.DoesNotContain(_log.Lines, AsksForDeclaration);
-    }
-
-    /// <summary>Leaves out the warning that every undeclared behavior gets at startup.</summary>
-    private static bool AsksForDeclaration(string line) =>
-        line.Contains("[Authorizes]", StringComparison.Ordinal) && !line.Contains("has to guess", StringComparison.Ordinal);
+    public async Task Later_behavior_can_deny_the_retry() =>
+        Assert.IsType<Outcome.Rejected>(await RetryAsync<LoginQuota>("sold-out", book => book.AddBehavior<Gate>()));
 
     private async Task<Outcome> RetryAsync<TBehavior>(object failure, Action<DaybookBuilder>? addLater = null)
         where TBehavior : Limit
@@ -87,7 +55,7 @@ public sealed class AuthorizingBehaviorTests : IDisposable
         await using var services = new ServiceCollection().AddSingleton(script).BuildServiceProvider();
         var builder = new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers)).AddBehavior<TBehavior>();
         addLater?.Invoke(builder);
-        await using var book = await builder.OpenAsync(services, logging: _log);
+        await using var book = await builder.OpenAsync(services);
         Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Reserve("a"), id));
         script.Failure = failure;
         return await book.SendAsync(new Reserve("a"), id);
@@ -117,8 +85,6 @@ public sealed class AuthorizingBehaviorTests : IDisposable
 
     [Authorizes(false)]
     private sealed class LoginQuota(Script script) : Limit(script);
-
-    private sealed class PetroleumQuota(Script script) : Limit(script);
 
     private sealed class PermissionQuotaException : Exception;
 

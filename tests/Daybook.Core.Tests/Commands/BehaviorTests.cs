@@ -73,6 +73,7 @@ public sealed class BehaviorTests
 
     private sealed class Log : List<string>;
 
+    [Authorizes(false)]
     private abstract class Logging(Log log, string name) : ICommandBehavior
     {
         public async ValueTask<Outcome> HandleAsync(
@@ -89,6 +90,7 @@ public sealed class BehaviorTests
 
     private sealed class Inner(Log log) : Logging(log, "inner");
 
+    [Authorizes(false)]
     private sealed class Signing : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(
@@ -96,6 +98,7 @@ public sealed class BehaviorTests
             next(options.With("user", "ada"));
     }
 
+    [Authorizes(false)]
     private sealed class Verbose : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(
@@ -103,6 +106,7 @@ public sealed class BehaviorTests
             next(options.With("essay", new('x', 4001)));
     }
 
+    [Authorizes(false)]
     private sealed class Closed : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(

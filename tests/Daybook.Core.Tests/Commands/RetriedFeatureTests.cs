@@ -42,6 +42,7 @@ public sealed class RetriedFeatureTests
     });
 
     /// <summary>Loses the outcome of each first attempt, and rejects the second.</summary>
+    [Authorizes(false)]
     private sealed class Once : ICommandBehavior
     {
         private readonly HashSet<CommandId> _seen = [];

@@ -1,4 +1,3 @@
-using System.Security.Authentication;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
@@ -57,8 +56,8 @@ public sealed class RetryTests
     {
         await using var book = await Builder().OpenAsync(Services());
         await book.SendAsync(_buy, _id, s_ann);
-        (_script.Outer, _script.Inner) = (Reject("limit"), Reject("Not_Authorized"));
-        Assert.Equal("Not_Authorized", Assert.IsType<Outcome.Rejected>(await book.SendAsync(_buy, _id, s_ann)).Reason);
+        (_script.Outer, _script.Inner) = (Reject("limit"), Reject("forbidden"));
+        Assert.Equal("forbidden", Assert.IsType<Outcome.Rejected>(await book.SendAsync(_buy, _id, s_ann)).Reason);
         (_script.Outer, _script.Inner) = (null, (_, _, _) => throw new UnauthorizedAccessException());
         await Assert.ThrowsAsync<UnauthorizedAccessException>(async () => await book.SendAsync(_buy, _id, s_ann));
     }
@@ -88,20 +87,6 @@ public sealed class RetryTests
         await Assert.ThrowsAsync<DaybookException>(async () => await client.SendAsync(new Gone.Buy(), _id, null, default));
 
         static Step SignedAs(string user) => (_, options, next) => next(options.With("user", user));
-    }
-
-    [Fact]
-    public async Task Common_reasons_and_exceptions_deny_access()
-    {
-        await using var book = await Builder().OpenAsync(Services());
-        await book.SendAsync(_buy, _id);
-        foreach (var reason in new[] { "denied", "not-allowed", "NotYourCart", "missing_role", "no-user", "not-owner", "unauthorised" })
-        {
-            _script.Outer = Reject(reason);
-            Assert.Equal(reason, Assert.IsType<Outcome.Rejected>(await book.SendAsync(_buy, _id)).Reason);
-        }
-        _script.Outer = (_, _, _) => throw new AuthenticationException();
-        await Assert.ThrowsAsync<AuthenticationException>(async () => await book.SendAsync(_buy, _id));
     }
 
     [Fact]
@@ -199,6 +184,7 @@ public sealed class RetryTests
         public Step? Authorization { get; set; }
     }
 
+    [Authorizes(false)]
     private sealed class Outer(Script script) : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(
@@ -206,6 +192,7 @@ public sealed class RetryTests
             script.Outer?.Invoke(id, options, next) ?? next(options);
     }
 
+    [Authorizes(false)]
     private sealed class Inner(Script script) : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(
@@ -213,6 +200,7 @@ public sealed class RetryTests
             script.Inner?.Invoke(id, options, next) ?? next(options);
     }
 
+    [Authorizes]
     private sealed class Authorization(Script script) : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(

@@ -13,6 +13,9 @@ internal sealed class IdentityAttribute : Attribute;
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class VersionAttribute : Attribute;
 
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class JasperFxIgnoreAttribute : Attribute;
+
 [AttributeUsage(AttributeTargets.Parameter)]
 internal sealed class WriteAggregateAttribute(string? routeOrParameterName = null) : Attribute
 {

@@ -3,7 +3,7 @@ using static Daybook.Core.Tests.Designs.Carts;
 
 namespace Daybook.Core.Tests.Designs;
 
-/// <summary>Members that 0.4.0 ignored, and that look like the conventions of 0.5.0.</summary>
+/// <summary>Helpers that look like handlers.</summary>
 public sealed class FormerHelperTests
 {
     [Fact]
@@ -20,24 +20,13 @@ public sealed class FormerHelperTests
     }
 
     [Fact]
-    public async Task Constructor_static_Apply_and_second_key_property_stay_without_effect()
-    {
-        var builder = new DaybookBuilder().UseMemory().AddHandlers(typeof(Old)).AddEvent<Added>();
-        await using var book = await builder.OpenAsync();
-        await book.Send(new Open("a", TabId: "b"));
-
-        Assert.Equal((1, null), ((await book.ReadAsync<Tab>("a")).State!.Count, (await book.ReadAsync<Tab>("b")).State));
-        Assert.Contains(builder.BuildModel().Warnings.Texts, text => text.Contains("first parameter", StringComparison.Ordinal));
-    }
-
-    [Fact]
     public async Task Marked_method_is_a_handler()
     {
         await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Marked)).OpenAsync();
         Assert.IsType<Outcome.Accepted>(await book.Send(new Step("a")));
     }
 
-    internal sealed record Open(string Tab, string TabId);
+    internal sealed record Open(string Tab);
 
     internal sealed record Step(string Tab);
 
@@ -45,17 +34,11 @@ public sealed class FormerHelperTests
 
     internal sealed record Foreign(string Tab);
 
-    internal sealed record Tab()
+    internal sealed record Tab(int Count)
     {
-        public Tab(Added e) : this() => Count = e.Count;
+        public static Tab Create(Started e) => new(1);
 
-        public int Count { get; init; }
-
-        public static Tab Create(Started e) => Apply(e, new Tab());
-
-        public static Tab Apply(Started e, Tab tab) => tab with { Count = tab.Count + 1 };
-
-        public static Tab Apply(Tab tab, Added e) => tab with { Count = e.Count };
+        public Tab Apply(Added e) => new(e.Count);
     }
 
     [Aggregate("tab")]

@@ -7,7 +7,6 @@ using static Daybook.Core.Tests.Designs.Carts;
 namespace Daybook.Core.Tests.Designs;
 
 /// <summary>Wolverine's conventions for handlers.</summary>
-[DaybookEdition(1)]
 public sealed class HandlerConventionTests
 {
     [Theory]
@@ -22,15 +21,6 @@ public sealed class HandlerConventionTests
 
         Assert.Equal((reason, "12"), (rejected.Reason, rejected.Detail));
         Assert.Equal(6, (await book.ReadAsync<Cart>(1)).State!.Sum);
-    }
-
-    [Fact]
-    public async Task Without_the_edition_a_validation_is_skipped_with_a_warning()
-    {
-        await using var book = await OpenAsync(typeof(Older));
-
-        Assert.IsType<Outcome.Accepted>(await book.Send(new Put(1, 60)));
-        Assert.Contains(book.Model.Warnings.Texts, text => text.Contains("Older.Validate is never called", StringComparison.Ordinal));
     }
 
     [Theory, InlineData(typeof(Versioned)), InlineData(typeof(VersionedDecision))]
@@ -136,14 +126,6 @@ public sealed class HandlerConventionTests
         public static IEnumerable<string> Before(Cart cart, Put c) => cart.Sum + c.Count > 10 ? [$"{cart.Sum + c.Count}"] : [];
 
         public static Added Handle(Put c, [WriteAggregate] Cart cart) => new(c.Count);
-    }
-
-    [DaybookEdition(0)]
-    private static class Older
-    {
-        public static Rejection Validate(Put c) => Decision.Reject("never");
-
-        public static Added Handle(Put c, Cart cart) => new(c.Count);
     }
 
     private static class Versioned

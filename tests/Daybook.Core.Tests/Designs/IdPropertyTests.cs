@@ -14,11 +14,11 @@ public sealed class IdPropertyTests
     }
 
     [Fact]
-    public async Task Id_stays_if_the_event_sets_it_or_the_key_does_not_fit_or_the_state_is_a_record_with_Create()
+    public async Task Key_replaces_what_the_first_event_has_set_unless_it_does_not_fit()
     {
-        Assert.Equal("ann", (await CreateAsync<Named>(null)).Id);
+        Assert.Equal("7", (await CreateAsync<Named>(null)).Id);
         Assert.Equal(Guid.Empty, (await CreateAsync<Keyed<Guid>>(null)).Id);
-        Assert.Equal(0, (await CreateAsync<Created>(null)).Id);
+        Assert.Equal(7, (await CreateAsync<Created>(null)).Id);
     }
 
     private static async Task<T> CreateAsync<T>(string? tenant) where T : class

@@ -61,10 +61,6 @@ public sealed class MutableMistakeTests
     public void Faulty_handler_fails_the_start_with_its_remedy(Type handlers, string message) => Assert.Contains(message,
         Assert.Throws<DaybookException>(() => new DaybookBuilder().AddHandlers(handlers).BuildModel()).Message, StringComparison.Ordinal);
 
-    [Fact]
-    public void ShouldDelete_gets_a_warning() => Assert.Contains(new DaybookBuilder().AddAggregate<Doubled>().BuildModel().Warnings.Texts,
-        text => text.Contains("ShouldDelete", StringComparison.Ordinal));
-
     private sealed class Aliased
     {
         public List<Line> All { get; } = [];
@@ -128,8 +124,6 @@ public sealed class MutableMistakeTests
             Total = _total + e.Count;
             All.AddRange(e, e);
         }
-
-        public bool ShouldDelete(Added e) => e.Count > _total;
     }
 
     [DaybookHandler]

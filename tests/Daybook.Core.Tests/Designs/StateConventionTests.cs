@@ -8,7 +8,6 @@ using static Daybook.Core.Tests.Designs.Carts;
 namespace Daybook.Core.Tests.Designs;
 
 /// <summary>Marten's conventions for states. Each result is checked in the cache, and after a restart with and without snapshots.</summary>
-[DaybookEdition(1)]
 public sealed class StateConventionTests
 {
     private readonly MemoryLedgerStore _ledgers = new();
@@ -65,7 +64,7 @@ public sealed class StateConventionTests
     }
 
     [Fact]
-    public async Task Truncated_aggregate_keeps_its_snapshot_when_the_edition_changes_its_fold()
+    public async Task Truncated_aggregate_keeps_its_snapshot_when_conventions_change_its_fold()
     {
         var released = new Upgrading.ReleasedBook(builder => builder.Configure(options => options.Partitions = 1));
         await using (var before = await Released<Before.Tally>().OpenAsync())
@@ -115,20 +114,6 @@ public sealed class StateConventionTests
     [InlineData(typeof(PrivatelyDeleted), "make it public")]
     public Task Convention_that_would_have_no_effect_is_refused(Type state, string remedy) =>
         Refused.WithAsync(typeof(Handlers<>).MakeGenericType(state), remedy);
-
-    [Fact]
-    public async Task Without_the_edition_a_state_keeps_its_meaning_and_gets_warnings()
-    {
-        var builder = Builder<Older>(snapshotEvery: 0);
-        var warnings = string.Join('\n', builder.BuildModel().Warnings.Texts);
-        await using var book = await builder.OpenAsync();
-        await book.Send(new Start(7));
-        await book.Send(new Add(7, [3, 0]));
-
-        Assert.True((await book.ReadAsync<Older>(7)).State is { Id: -1, Version: 0, Sum: 0 });
-        Assert.All(["Older.Id keeps", "Older.Version is not set", "Older.ShouldDelete is never", "ignores Older.Sum"],
-            warning => Assert.Contains(warning, warnings, StringComparison.Ordinal));
-    }
 
     private async Task CheckAsync<TCart>(int snapshotEvery, object[] commands, Action<TCart?> check)
         where TCart : class
@@ -230,30 +215,13 @@ public sealed class StateConventionTests
         internal bool ShouldDelete(Added e) => e.Count > Sum;
     }
 
-    [DaybookEdition(0)]
-    private sealed class Older
-    {
-        public int Id { get; set; } = -1;
-
-        public int Version { get; set; }
-
-        [JsonIgnore]
-        public int Sum { get; set; }
-
-        public static bool ShouldDelete(Added e) => e.Count == 0;
-
-        public void Apply(Started e) => Sum = 0;
-
-        public void Apply(Added e) => Sum += e.Count;
-    }
-
-    [DaybookEdition(0)]
     private static class Before
     {
         public sealed class Tally : Summing
         {
             public int Id { get; set; } = -1;
 
+            [JasperFxIgnore]
             public int Version { get; set; }
         }
     }

@@ -19,7 +19,7 @@ public sealed class ConcurrentFoldTests
     private static readonly ConcurrentDictionary<(string Run, string Step), int[]> s_failing = new();
 
     [Fact]
-    public async Task Edition_folds_documents_on_several_threads_and_each_in_order()
+    public async Task Build_folds_documents_on_several_threads_and_each_in_order()
     {
         await using var book = await OpenAsync<Hashes>();
 
@@ -27,9 +27,9 @@ public sealed class ConcurrentFoldTests
     }
 
     [Fact]
-    public async Task Without_the_edition_several_threads_decode_a_batch_and_one_folds_it()
+    public async Task Several_threads_decode_a_batch_and_one_folds_it_if_the_class_has_a_field()
     {
-        await using var book = await OpenAsync<OlderHashes>();
+        await using var book = await OpenAsync<HashesWithCache>();
         for (var round = 0; round < 5; round++)
         {
             var run = await SendUntilSharedAsync(book, Decode);
@@ -42,12 +42,11 @@ public sealed class ConcurrentFoldTests
     [Theory]
     [InlineData(typeof(Hashes), true)]
     [InlineData(typeof(HashesWithConstant), true)]
-    [InlineData(typeof(OlderHashes), false)]
     [InlineData(typeof(HashesWithService), false)]
     [InlineData(typeof(HashesWithInheritedService), false)]
     [InlineData(typeof(HashesWithCache), false)]
-    public void Only_a_projection_in_the_edition_without_fields_folds_concurrently(Type projection, bool expected) =>
-        Assert.Equal(expected, OrderRule.Of(projection, () => null)!.FoldsConcurrently);
+    public void Only_a_projection_without_fields_folds_concurrently(Type projection, bool expected) =>
+        Assert.Equal(expected, OrderRule.Of(projection)!.FoldsConcurrently);
 
     /// <summary>The later failures are in other parts, some of which run first.</summary>
     [Theory]
@@ -156,7 +155,7 @@ public sealed class ConcurrentFoldTests
     }
 
     [Projection("hashes", Order = ProjectionOrder.ByCommand)]
-    public class OlderHashes : IDocumentProjection<Hash>
+    public class Hashes : IDocumentProjection<Hash>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is CountedUp e ? [$"{e.Run}/{e.Number % Keys}"] : [];
 
@@ -168,26 +167,23 @@ public sealed class ConcurrentFoldTests
         }
     }
 
-    [Projection("hashes"), DaybookEdition(1)]
-    public sealed class Hashes : OlderHashes;
-
-    [Projection(Name), DaybookEdition(1)]
-    public sealed class HashesWithConstant : OlderHashes
+    [Projection(Name)]
+    public sealed class HashesWithConstant : Hashes
     {
         public const string Name = "hashes";
     }
 
-    [Projection("hashes"), DaybookEdition(1)]
-    public class HashesWithService(TimeProvider time) : OlderHashes
+    [Projection("hashes")]
+    public class HashesWithService(TimeProvider time) : Hashes
     {
         public DateTimeOffset Now => time.GetUtcNow();
     }
 
-    [Projection("hashes"), DaybookEdition(1)]
+    [Projection("hashes")]
     public sealed class HashesWithInheritedService(TimeProvider time) : HashesWithService(time);
 
-    [Projection("hashes"), DaybookEdition(1)]
-    public sealed class HashesWithCache : OlderHashes
+    [Projection("hashes")]
+    public sealed class HashesWithCache : Hashes
     {
         public static Dictionary<string, int> Cache { get; } = [];
     }

@@ -88,7 +88,8 @@ public sealed class LostCommitTests
     public async Task One_query_checks_all_partitions()
     {
         var sink = new PolledSink();
-        await using var book = await Builder(sink).Configure(o => o.Partitions = 3).OpenAsync(time: _time);
+        await using var book = await new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(sink)).AddHandlers(typeof(PotHandlers))
+            .AddProjection<PotSumsByPartition, PotSum>().Configure(o => o.Partitions = 3).OpenAsync(time: _time);
         await Task.WhenAll(Enumerable.Range(0, 30).Select(i => book.FillAsync($"p{i}", 1)));
 
         await TickUntilAsync(() => Task.FromResult(sink.MostKeys > 2));

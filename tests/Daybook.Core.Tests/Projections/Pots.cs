@@ -53,3 +53,6 @@ internal static class PotBook
 
     public static async Task<int?> SumAsync(this Book book, string pot) => (await book.ReadModel<PotSum>().GetAsync($"pot/{pot}"))?.Amount;
 }
+
+[Projection(Name, Order = ProjectionOrder.ByPartition)]
+public sealed class PotSumsByPartition : PotSums;

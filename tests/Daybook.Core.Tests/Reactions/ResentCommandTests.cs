@@ -189,6 +189,7 @@ public sealed class ResentCommandTests
             throw new TimeoutException("The wallet is not there yet.");
     }
 
+    [Authorizes(false)]
     internal sealed class RejectsTwice(Script script) : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(

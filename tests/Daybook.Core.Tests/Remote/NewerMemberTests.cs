@@ -216,6 +216,7 @@ public sealed partial class NewerMemberTests : IAsyncLifetime
 
     private sealed record Buy(string Order);
 
+    [Authorizes(false)]
     private sealed class HoldsPlacing : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(

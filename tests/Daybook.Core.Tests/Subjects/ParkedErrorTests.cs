@@ -15,7 +15,7 @@ public sealed class ParkedErrorTests
         await book.JobsSettledAsync();
         Assert.Contains(book.Projections.Status, status => status.State == ProjectionState.Parked);
 
-        var error = book.Projections.Status.Single(status => status.State == ProjectionState.Parked).Error;
+        var error = book.Projections.Status.Single(status => status.ParkedAt is not null).Error;
         Assert.Contains("Nobody is called *** in ***", error, StringComparison.Ordinal);
         Assert.DoesNotContain("Annabel", error, StringComparison.OrdinalIgnoreCase);
     }

@@ -29,8 +29,10 @@ public sealed class ParkingTests
         await shared.FillAsync(100);
         await shared.UntilAsync(() => attempts.Count == 1, "it was refused");
         await shared.WaitAsync(0.5);
-        Assert.InRange(others, 40, 98); // other partitions go on, its own waits
-        await shared.UntilAsync(() => others == 99, "its partition went on");
+        var before = others;
+        await shared.UntilAsync(() => attempts.Count == 4, "it was refused four times");
+        Assert.Equal(before, others); // all later events wait
+        await shared.UntilAsync(() => others == 99, "the later events came");
         Assert.Equal([1, 2, 3, 4, 5], attempts.Select(attempt => attempt.Attempt));
         Assert.Equal([1, 2, 4, 8], attempts.Skip(1).Zip(attempts, (later, earlier) => Math.Round(later.At - earlier.At)));
         var parked = Assert.Single(await shared.Owner.Streams.ParkedAsync("mails"));

@@ -189,6 +189,7 @@ public sealed class AmbientTenantTests
             new((int)await desk.Standings.Query().CountAsync(cancellationToken));
     }
 
+    [Authorizes(false)]
     private sealed class Looks(Desk desk) : ICommandBehavior
     {
         public async ValueTask<Outcome> HandleAsync(

@@ -153,6 +153,7 @@ public sealed class TenantCommandTests
         Assert.Contains("'daybook.scope' is reserved", error.Message, StringComparison.Ordinal);
     }
 
+    [Authorizes(false)]
     private sealed class AddsScopeHeader : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(
@@ -160,6 +161,7 @@ public sealed class TenantCommandTests
             next(options.With("daybook.scope", "north"));
     }
 
+    [Authorizes(false)]
     private sealed class DropsOptions : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(

@@ -141,6 +141,7 @@ public sealed class TenantConsumerTests
         public bool IsOpen { get; set; }
     }
 
+    [Authorizes(false)]
     private sealed class Gated(Gate gate) : ICommandBehavior
     {
         public ValueTask<Outcome> HandleAsync(

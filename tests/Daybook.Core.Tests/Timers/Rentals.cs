@@ -3,7 +3,7 @@ namespace Daybook.Core.Tests.Timers;
 /// <summary>A rental and its deposit have the same key, and a timer that handlers address in different ways.</summary>
 public static class Rentals
 {
-    public enum Way { AfterRental, AfterDeposit, ByKey, OnRental, OnDeposit, AfterEach }
+    public enum Way { AfterRental, AfterDeposit, ByKey, OnRental, OnDeposit, OnEach }
 
     [EventType("rentals.rented")] public sealed record Rented;
 
@@ -49,23 +49,13 @@ public static class Rentals
         public static Decision Handle(Sound c, Rental rental) => Decision.Emit(new Rung(c.Ring));
     }
 
-    public static class Guessed
+    public static class Pairs
     {
         public static Decision Handle(Both c, Rental? rental, [KeyedBy("Rental")] Deposit? deposit, CommandContext context) =>
             Decide(c.Rental, c.Way, TimerOf(c.Rental, c.Ring, context));
 
         public static Decision Handle(TwoKeys c, Rental? rental, Deposit? deposit, CommandContext context) =>
             Decide(c.Rental, c.Way, TimerOf(c.Rental, c.Ring, context));
-    }
-
-    [DaybookEdition(1)]
-    public static class Declared
-    {
-        public static Decision Handle(Both c, Rental? rental, [KeyedBy("Rental")] Deposit? deposit, CommandContext context) =>
-            Guessed.Handle(c, rental, deposit, context);
-
-        public static Decision Handle(TwoKeys c, Rental? rental, Deposit? deposit, CommandContext context) =>
-            Guessed.Handle(c, rental, deposit, context);
     }
 
     private static Decision Decide(string key, Way way, object timer)
@@ -78,7 +68,7 @@ public static class Rentals
             Way.ByKey => opened.On(key).Emit(timer),
             Way.OnRental => opened.On<Rental>(key).Emit(timer),
             Way.OnDeposit => opened.On<Deposit>(key).Emit(timer),
-            _ => opened.And(timer).And(new Rented()).And(timer),
+            _ => opened.On<Deposit>(key).Emit(timer).On<Rental>(key).Emit(timer),
         };
     }
 

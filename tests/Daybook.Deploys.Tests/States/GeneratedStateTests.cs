@@ -16,7 +16,7 @@ public sealed class GeneratedStateTests(ITestOutputHelper output)
     public void Class_of_one_part_equals_the_plain_fold_or_is_refused(string name)
     {
         var part = StateParts.Named(name);
-        var state = new StateClass(FoldStyle.Blank, [part], []) { HasEdition = part.NeedsEdition };
+        var state = new StateClass(FoldStyle.Blank, [part], []);
 
         var refusal = StateTrial.Run(state, seed: 0);
 
@@ -29,8 +29,7 @@ public sealed class GeneratedStateTests(ITestOutputHelper output)
     {
         var random = new Random(seed);
         var style = (FoldStyle)(seed % 4);
-        var hasEdition = random.Next(2) == 0;
-        StatePart[] all = [.. StateParts.All.Where(part => hasEdition || !part.NeedsEdition)];
+        StatePart[] all = [.. StateParts.All];
         random.Shuffle(all);
 
         for (var parts = all[..PartsPerClass]; ; parts = parts[..^1])
@@ -38,7 +37,6 @@ public sealed class GeneratedStateTests(ITestOutputHelper output)
             var inherited = random.Next(parts.Length + 1);
             var state = new StateClass(style, parts[inherited..], parts[..inherited])
             {
-                HasEdition = hasEdition,
                 HasModel = seed / 4 % 2 == 1,
             };
             output.WriteLine(state.ToString());

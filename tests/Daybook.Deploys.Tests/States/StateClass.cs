@@ -41,8 +41,6 @@ public interface IStateApplication
 /// <param name="Inherited">The parts of its base class.</param>
 internal sealed record StateClass(FoldStyle Style, StatePart[] Parts, StatePart[] Inherited)
 {
-    public bool HasEdition { get; init; }
-
     /// <summary>Whether it is registered by a generated model, instead of by reflection.</summary>
     public bool HasModel { get; init; }
 
@@ -79,7 +77,6 @@ internal sealed record StateClass(FoldStyle Style, StatePart[] Parts, StatePart[
     public string Source => $$"""
 
         using static Things.Texts;
-        {{(HasEdition ? "[assembly: DaybookEdition(1)]" : "")}}
         namespace Things;
 
         [EventType("began")] public sealed record Began(int Number);
@@ -156,7 +153,7 @@ internal sealed record StateClass(FoldStyle Style, StatePart[] Parts, StatePart[
         }
         """;
 
-    public override string ToString() => $"{Style}{(HasEdition ? ", edition" : "")}{(HasModel ? ", generated model" : "")}: " +
+    public override string ToString() => $"{Style}{(HasModel ? ", generated model" : "")}: " +
         string.Join(", ", Parts.Select(part => part.Name).Concat(Inherited.Select(part => $"inherited {part.Name}")));
 
     private static string Each(StatePart[] parts, Func<StatePart, string> code) => string.Join(' ', parts.Select(code));

@@ -15,7 +15,4 @@ internal sealed record StatePart(string Name, string Members, string Step, strin
 
     /// <summary>Whether its type shows that JSON cannot store it.</summary>
     public bool IsRefused { get; init; }
-
-    /// <summary>Whether it is reset after each event without the edition.</summary>
-    public bool NeedsEdition { get; init; }
 }

@@ -23,7 +23,7 @@ internal static class StateParts
         new("struct with a list", "private Box _box = new() { Items = [] };", "_box.Items.Add(n); _box.Total += n;",
             "(J(_box.Items), _box.Total)") { Types = "public struct Box { public List<int> Items; public int Total; }" },
         new("object", "public object? Any { get; set; }", "Any = n < 3 ? n : n < 6 ? $\"{n}\" : new List<int> { n };", "Any?.GetType()"),
-        new("ignored member", "[JsonIgnore] public int Unstored { get; set; }", "Unstored += n;", "Unstored") { NeedsEdition = true },
+        new("ignored member", "[JsonIgnore] public int Unstored { get; set; }", "Unstored += n;", "Unstored"),
         new("text builder", "private readonly System.Text.StringBuilder _log = new();", "_log.Append(n);", "_log") { IsRefused = true },
         new("lambda", "private int _calls; [JsonIgnore] private readonly Action _call;", "_call();", "_calls")
         {

@@ -37,24 +37,12 @@ public sealed class AtomicSinkTests(SharedPostgres postgres) : IDisposable
     }
 
     [SkippableFact(typeof(MissingToolException))]
-    public async Task Edition_refuses_a_build_by_partition_until_it_is_rebuilt()
+    public async Task Build_by_partition_is_refused_once_its_projection_asks_for_an_order()
     {
         await using (var first = await OpenAsync<UnorderedJarLevels>("postgres"))
             await Wait.UntilAsync(() => first.Projections.Status.All(status => status.State == ProjectionState.Running), "it runs");
-        var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync<StrictJarLevels>("postgres"));
+        var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync<OrdinaryJarLevels>("postgres"));
         Assert.Contains("stored build runs ByPartition", refusal.Message, StringComparison.Ordinal);
-        await using (var second = await OpenAsync<OrdinaryJarLevels>("postgres"))
-        {
-            await second.ShowsAsync(await second.PourAsync(0, 1, 5));
-            await second.Running.Models.Builds!.RebuildAsync(JarLevels.Name);
-            await Wait.UntilAsync(() => second.Projections.Status.Any(status => status is { Build: 2, IsCurrent: true }), "the switch");
-        }
-
-        await using var book = await OpenAsync<StrictJarLevels>("postgres");
-
-        await book.ShowsAsync(await book.PourAsync(1, 2, 5));
-        Assert.Equal(new JarLevel(0, 4), await book.TotalAsync());
-        Assert.DoesNotContain(book.Projections.Status, status => status.IsOutOfOrder);
     }
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Sinks)), Soak]

@@ -46,7 +46,7 @@ public sealed class BulkClaimTests(SharedPostgres postgres)
         async Task<Book> OpenAsync()
         {
             var opened = await JarBook.In(folder["book"]).Configure(options => options.Partitions = Partitions)
-                .AddProjection<StrictJarLevels, JarLevel>().UsePostgresProjections(database).OpenAsync();
+                .AddProjection<OrdinaryJarLevels, JarLevel>().UsePostgresProjections(database).OpenAsync();
             await Wait.UntilAsync(
                 () => opened.Projections.Status.Count(status => status.State == ProjectionState.Running) == Partitions, "it runs");
             return opened;

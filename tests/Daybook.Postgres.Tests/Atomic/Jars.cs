@@ -47,9 +47,6 @@ public sealed class OrdinaryJarLevels : JarLevels;
 [Projection(Name, Order = ProjectionOrder.ByPartition)]
 public sealed class UnorderedJarLevels : JarLevels;
 
-[Projection(Name), DaybookEdition(1)]
-public sealed class StrictJarLevels : JarLevels;
-
 [Projection(Name, Version = 2, Atomic = true)]
 public sealed class LaterJarLevels : JarLevels;
 

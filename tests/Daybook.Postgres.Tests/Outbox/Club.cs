@@ -62,6 +62,7 @@ public sealed class ClubDb(DbContextOptions<ClubDb> options) : DbContext(options
 }
 
 /// <summary>Keeps commands in the outbox by failing them transiently, or rejects them before they reach the book.</summary>
+[Authorizes(false)]
 public sealed class Doorman : ICommandBehavior
 {
     public Predicate<object> Holds { get; set; } = _ => false;

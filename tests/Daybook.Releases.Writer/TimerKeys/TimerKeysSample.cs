@@ -21,7 +21,11 @@ public static class BillHandlers
     public static Decision Handle(SendBill command, Seat? seat, [KeyedBy(nameof(SendBill.Seat))] Bill? bill)
     {
         var held = seat is null ? Decision.On(command.Seat).Emit(new Held()) : Decision.Nothing;
+#if BEFORE_0_7_0
         var billed = held.On(command.Seat).Emit(new Billed());
+#else
+        var billed = held.On(command.Seat).Emit(new Billed()).On<Seat>(command.Seat); // the upgrade step
+#endif
         return command.Until is { } until ? billed.Schedule(new Expire(command.Seat), until, "expiry") : billed.Cancel("expiry");
     }
 }

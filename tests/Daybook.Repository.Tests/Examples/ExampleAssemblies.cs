@@ -36,13 +36,7 @@ internal sealed class ExampleAssemblies
     internal static async Task<ExampleAssemblies> OfAsync(Release release, TemporaryFolder folder)
     {
         var projects = Directory.GetDirectories(Path.Combine(await release.SourcesAsync(), "src")).Select(path => Path.GetFileName(path));
-        return await OfAsync(release, folder, [.. projects.Except(s_notLibraries)]);
-    }
-
-    /// <summary>The same for some of its libraries.</summary>
-    internal static async Task<ExampleAssemblies> OfAsync(Release release, TemporaryFolder folder, string[] libraries)
-    {
-        foreach (var package in await release.PackagesAsync(libraries))
+        foreach (var package in await release.PackagesAsync([.. projects.Except(s_notLibraries)]))
         {
             await using var zip = await ZipFile.OpenReadAsync(package);
             foreach (var entry in zip.Entries.Where(entry => entry.Name.EndsWith(".dll", StringComparison.Ordinal)))

@@ -11,18 +11,17 @@ internal sealed class ExampleProcess(string manual, ExampleAssemblies assemblies
     private static readonly string s_tests = Path.ChangeExtension(typeof(ExampleProcess).Assembly.Location, null);
 
     /// <summary>These classes are compiled with each program, so that they use its version of Daybook.</summary>
-    internal string[] Support { get; init; } = [nameof(ExampleEnding), nameof(ExampleResults)];
+    private static string[] Support { get; } = [nameof(ExampleEnding), nameof(ExampleResults)];
 
     /// <summary>When a page's program counts as hung, in <see cref="UnstarvedTime"/>. Some simulate 1,000 seeds, so the time on a clock
     /// depends on how many other tests share the processors.</summary>
     internal static TimeSpan Limit => 3 * Wait.Limit;
 
-    /// <summary>Whether the program uses the edition. Those of earlier manuals must work without it.</summary>
-    private bool UsesEdition { get; init; }
+    /// <summary>Whether the program sets the edition, as those in the manual of 0.6.0 do.</summary>
+    internal bool UsesEdition { get; init; }
 
     internal static async Task<IEnumerable<string>> FailuresAsync(IEnumerable<string> blocks, TimeSpan limit) =>
-        (await new ExampleProcess(Repository.Root, ExampleAssemblies.Today) { UsesEdition = true }
-            .RunAsync(ExampleProgram.Of(blocks), limit)).Failures;
+        (await new ExampleProcess(Repository.Root, ExampleAssemblies.Today).RunAsync(ExampleProgram.Of(blocks), limit)).Failures;
 
     internal async Task<Run> RunAsync(ExampleProgram program, TimeSpan limit)
     {

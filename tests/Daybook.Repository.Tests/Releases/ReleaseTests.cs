@@ -12,18 +12,20 @@ public sealed class ReleaseTests
     private const string Templates = "Daybook.Templates";
 
     [Fact]
-    public void Every_recorded_release_is_in_the_table() => Repository.ExpectNone(
-        Directory.GetDirectories(Checkout.PathOf("tests", "Releases")).Select(folder => Path.GetFileName(folder))
-            .Where(name => Version.TryParse(name, out _)).Except(Release.All.Select(release => release.Name)),
-        $"Add these to {nameof(Release)}.{nameof(Release.All)}, and record their results as docs/internals/contributing.md describes.");
+    public void Table_has_the_last_recorded_release()
+    {
+        var recorded = Directory.GetDirectories(Checkout.PathOf("tests", "Releases")).Select(folder => Path.GetFileName(folder));
+
+        Assert.Equal(recorded.Where(name => Version.TryParse(name, out _)).MaxBy(Version.Parse), Release.All[^1].Name);
+    }
 
     [Fact]
-    public void Every_known_change_is_in_the_checklist()
+    public void Every_known_change_is_in_the_changelog()
     {
-        var checklist = Regex.Replace(Repository.Read("docs/reference/migration.md"), @"\s+", " ");
+        var changelog = Regex.Replace(Repository.Read("docs/CHANGELOG.md"), @"\s+", " ");
         Repository.ExpectNone(
-            KnownChange.All.Select(change => change.Documented).Where(words => !checklist.Contains(words, StringComparison.Ordinal)),
-            "docs/reference/migration.md must tell users about each known change, in these words.");
+            KnownChange.All.Select(change => change.Documented).Where(words => !changelog.Contains(words, StringComparison.Ordinal)),
+            "docs/CHANGELOG.md must tell users about each known change, in these words.");
     }
 
     [Fact, Soak]

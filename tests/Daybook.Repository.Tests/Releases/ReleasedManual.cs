@@ -18,7 +18,7 @@ internal sealed class ReleasedManual
     private ReleasedManual(string folder)
     {
         Folder = folder;
-        _blocksToRun = File.Exists(Path.Combine(folder, Table)) ? LoadTable() : page => FirstManual.BlocksToRun(page, Blocks(page));
+        _blocksToRun = LoadTable();
     }
 
     internal string Folder { get; }
@@ -35,16 +35,14 @@ internal sealed class ReleasedManual
     internal async Task<ExampleProcess.Run> RunAsync(string page, ExampleAssemblies assemblies)
     {
         var program = ResultWatcher.Watched(ExampleProgram.Of(_blocksToRun(page)));
-        var run = await new ExampleProcess(Folder, assemblies).RunAsync(program, ExampleProcess.Limit);
+        var run = await new ExampleProcess(Folder, assemblies) { UsesEdition = true }.RunAsync(program, ExampleProcess.Limit);
         if (run.Results.Count <= LinesKept)
             return run;
         var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', run.Results.Skip(LinesKept)))));
         return run with { Results = [.. run.Results.Take(LinesKept), $"{run.Results.Count - LinesKept} more lines: {hash}"] };
     }
 
-    /// <summary>One example of 0.5.0 reads a version that does not exist, and so fails on that release too.</summary>
-    private IEnumerable<string> Blocks(string page) => PageCode.BlocksIn(File.ReadAllText(Path.Combine(Folder, page))
-        .Replace("(\"alice\", new StreamVersion(1)); // after the first event", "(\"alice\", alice.Version);", StringComparison.Ordinal));
+    private IEnumerable<string> Blocks(string page) => PageCode.BlocksIn(File.ReadAllText(Path.Combine(Folder, page)));
 
     /// <summary>Compiles the release's own <see cref="ExamplePages"/>, which supplies what its pages assume.</summary>
     private Func<string, IEnumerable<string>> LoadTable()

@@ -7,7 +7,7 @@ using Daybook.Servers.Packages;
 
 namespace Daybook.Repository.Tests.Releases;
 
-/// <summary>The examples in the manual of each release give the same results on today's assemblies as on the release's own.</summary>
+/// <summary>The examples in the manual of the last release give the same results on today's assemblies as on the release's own.</summary>
 [Soak]
 public sealed class ReleasedManualTests
 {
@@ -33,22 +33,22 @@ public sealed class ReleasedManualTests
 
         Assert.Contains("README.md", manual.Pages);
         Repository.ExpectNone(differences.Order(),
-            $"Programs of {name} behave differently. Restore the behavior, and make the new one an " +
-            "option. See 'Keeping releases working' in docs/internals/contributing.md. " +
+            $"Programs of {name} behave differently. Restore the behavior, or give the change an upgrade step. " +
+            "See 'Keeping releases working' in docs/internals/contributing.md. " +
             "DAYBOOK_PAGES=docs/a.md,docs/b.md runs single pages.");
     }
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task Seeded_change_that_fails_no_program_is_found()
     {
-        var release = Release.Named("0.2.0");
+        var release = Release.All[^1];
         using var folder = new TemporaryFolder();
         var changed = ExampleAssemblies.Today;
         foreach (var assembly in new[] { typeof(Book).Assembly, typeof(Outcome).Assembly })
             changed = changed.With(Patch(assembly.Location, "not-found", "not-there", folder));
 
-        var differences = await DifferencesAsync(release, await ReleasedManual.OfAsync(release), "docs/programming-model.md", changed,
-            new(() => throw new InvalidOperationException("Record the results first.")));
+        var differences = await DifferencesAsync(release, await ReleasedManual.OfAsync(release), "docs/build/programming-model.md",
+            changed, new(() => throw new InvalidOperationException("Record the results first.")));
 
         Assert.Contains("was 'SendAsync: rejected as not-found', is 'SendAsync: rejected as not-there'", differences);
     }

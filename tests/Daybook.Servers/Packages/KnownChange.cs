@@ -5,13 +5,9 @@ namespace Daybook.Servers.Packages;
 /// <param name="Program">The section in its <see cref="ReleaseResults"/>.</param>
 /// <param name="Was">The recorded line.</param>
 /// <param name="Is">The line that the program gives today.</param>
-/// <param name="Documented">Words of <c>docs/reference/migration.md</c> that tell users about it.</param>
+/// <param name="Documented">Words of <c>docs/CHANGELOG.md</c> that tell users about it.</param>
 public sealed record KnownChange(string Release, string Program, string Was, string Is, string Documented)
 {
-    /// <summary>Add one only if the old result was wrong. Any other change needs an opt-in.</summary>
-    public static IReadOnlyList<KnownChange> All { get; } =
-    [
-        new("0.1.0", "daybook", "the dashboard in production: 200", "the dashboard in production: 403",
-            "Choose [who may see the dashboard]"),
-    ];
+    /// <summary>Add one only if users gain from the change.</summary>
+    public static IReadOnlyList<KnownChange> All { get; } = [];
 }

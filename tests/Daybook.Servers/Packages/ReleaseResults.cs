@@ -50,10 +50,6 @@ public sealed class ReleaseResults(Release release, string file)
         ];
     }
 
-    /// <summary>The recorded lines of a program that it no longer gives.</summary>
-    public IReadOnlyList<string> MissingFrom(string program, IReadOnlyList<string> results) =>
-        Read().TryGetValue(program, out var expected) ? [.. expected.Except(results)] : [NotRecorded];
-
     private SortedDictionary<string, List<string>> Read()
     {
         SortedDictionary<string, List<string>> sections = new(StringComparer.Ordinal);

@@ -5,26 +5,26 @@ namespace Daybook.Testing.Tests.Lives;
 public sealed class ParkedLifeTests
 {
     [Fact]
-    public void Digests_of_the_edition_always_equal_a_rebuild()
+    public void Digests_always_equal_a_rebuild()
     {
         var application = new Application();
         for (var i = 0; i < Tier.Size(2, soak: 100); i++)
-            Live(seed: (10 * i) + 2, application, isStrict: true);
+            Live(seed: (10 * i) + 2, application, hasBug: false);
     }
 
     [Fact]
     public void Audit_finds_a_digest_that_has_passed_a_parked_event()
     {
-        var failure = Assert.Throws<DifferenceException>(() => Live(seed: 2, new Application(), isStrict: false));
+        var failure = Assert.Throws<DifferenceException>(() => Live(seed: 2, new Application(), hasBug: true));
 
         Assert.Equal("read model", failure.Subject);
         Assert.Contains(nameof(Digest), failure.Message, StringComparison.Ordinal);
     }
 
-    private static void Live(int seed, Application application, bool isStrict)
+    private static void Live(int seed, Application application, bool hasBug)
     {
         var life = new Life(seed, application, trace: null);
-        life.Deployment.Outside.HasStrictDigests = isStrict;
+        life.Deployment.Outside.DigestPassesPoison = hasBug;
         life.Run(
         [
             Of(Operation.Work), Parked(Operation.Work), Parked(Operation.RollBackSink), Parked(Operation.Crash), Of(Operation.RollBackSink),

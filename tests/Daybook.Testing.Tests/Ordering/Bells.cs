@@ -68,8 +68,8 @@ public sealed class ParallelChainProjection : ChainProjection;
 
 public sealed record Watermarks(Chain? Chain, Dictionary<int, long> Highest);
 
-/// <summary>Ignores every offset below the highest that it has seen in a partition, as a program of 0.4.0 may.</summary>
-[Projection("watermarks")]
+/// <summary>Ignores every offset below the highest that it has seen in a partition.</summary>
+[Projection("watermarks", Order = ProjectionOrder.ByRecord)]
 public sealed class WatermarkProjection : IDocumentProjection<Watermarks>
 {
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => [Chain.Key];

@@ -9,14 +9,12 @@ using Daybook.Servers;
 
 namespace Daybook.Testing.Tests.Ordering;
 
-/// <summary>What a projection gets, and what is refused or reported, with and without the edition.</summary>
+/// <summary>What a projection gets, and what is refused or reported.</summary>
 public sealed class OrderRuleTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
     private readonly MemoryCoordinator _records = new();
     private readonly LogLines _log = new();
-
-    private IEnumerable<string> Guesses => _log.Lines.Where(line => line.Contains("has to guess", StringComparison.Ordinal));
 
     public void Dispose()
     {
@@ -24,33 +22,22 @@ public sealed class OrderRuleTests : IDisposable
         _folder.Delete(recursive: true);
     }
 
-    [Fact]
-    public async Task Code_that_reads_positions_gets_a_warning_without_the_edition()
-    {
-        await using var book = await OpenAsync<ReadsPositions>();
-
-        Assert.Contains(nameof(ReadsPositions), Assert.Single(Guesses), StringComparison.Ordinal);
-        await RingAsync(book);
-        Assert.All(book.Projections.Status, status => Assert.StartsWith("Guessed", status.OrderReason, StringComparison.Ordinal));
-    }
-
     [Theory, InlineData(1), InlineData(8)]
-    public async Task Edition_continues_a_build_by_command_whatever_its_code_reads(int partitions)
+    public async Task Build_runs_by_command_whatever_its_code_reads(int partitions)
     {
         await using (var first = await OpenAsync<ChainProjection>(partitions))
             await RingAsync(first);
 
-        await using var book = await OpenAsync<Strict>(partitions);
+        await using var book = await OpenAsync<ReadsPositions>(partitions);
 
         Assert.Equal(await RingAsync(book), Chain.Of(await Bells.ByCommandAsync(book)));
-        Assert.Empty(Guesses);
         Assert.Empty(ProblemsOf(book));
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public async Task Edition_stops_all_partitions_at_a_failing_event(bool failsInParticipant)
+    public async Task Failing_event_stops_all_partitions(bool failsInParticipant)
     {
-        await using var book = await OpenAsync<Strict>();
+        await using var book = await OpenAsync<ReadsPositions>();
         var before = await RingAsync(book);
         await book.SendAsync<object>(failsInParticipant ? new RingBoth(1, 2, -2) : new Ring(2, -1), new(Guid.NewGuid()));
         await SendAsync(book);
@@ -67,7 +54,7 @@ public sealed class OrderRuleTests : IDisposable
     [Fact]
     public async Task Record_of_an_operators_action_does_not_take_a_parked_build_out_of_the_order()
     {
-        await using var book = await OpenAsync<ChainProjection>();
+        await using var book = await OpenLeavableAsync();
         var failing = Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Ring(2, -1), new(Guid.NewGuid()))).Position;
         await Wait.UntilAsync(() => book.Projections.Status.Any(status => status.ParkedAt is not null), "it is parked");
 
@@ -78,28 +65,20 @@ public sealed class OrderRuleTests : IDisposable
         await book.Projections.WaitForAsync("chain", position);
         Skip(book);
 
-        Assert.Equal(await RingAsync(book), Chain.Of((await Bells.ByCommandAsync(book)).Skip(1)));
+        Assert.Equal(await RingAsync(book), Chain.Of((await Bells.ByRecordAsync(book)).Where(each => each.Command != -1)));
         Assert.DoesNotContain(book.Projections.Status, status => status.HasLeftOrder);
     }
 
     [Theory, InlineData("runs ByPartition"), InlineData("runs ByRecord"), InlineData("has left the order")]
-    public async Task Edition_refuses_a_build_in_another_order_unless_it_asks_for_none(string cause)
+    public async Task Build_in_another_order_is_refused_unless_its_projection_asks_for_none(string cause)
     {
-        await using (var first = await OpenFirstAsync())
-            await (cause == "has left the order" ? LeaveOrderAsync(first) : RingAsync(first));
+        await BuildAsync(cause);
 
-        await RefusedAsync(OpenAsync<Strict>(), $"{cause}. Raise the Version");
+        await RefusedAsync(OpenAsync<ReadsPositions>(), $"{cause}. Set Order");
 
-        await using var book = await OpenAsync<StrictByPartition>();
+        await using var book = await OpenAsync<ParallelChainProjection>();
         await RingAsync(book);
         Assert.Empty(ProblemsOf(book));
-
-        Task<Book> OpenFirstAsync() => cause switch
-        {
-            "runs ByPartition" => OpenAsync<ParallelChainProjection>(),
-            "runs ByRecord" => OpenAsync<ReadsPositions>(),
-            _ => OpenAsync<ChainProjection>(),
-        };
     }
 
     [Fact]
@@ -111,58 +90,70 @@ public sealed class OrderRuleTests : IDisposable
             await Wait.UntilAsync(() => first.Projections.Status.Count(each => each.State == ProjectionState.Running) == 16, "both run");
         }
 
-        var refusal = await Assert.ThrowsAsync<DaybookException>(OpenBothAsync<Strict, StrictMarks>);
+        var refusal = await Assert.ThrowsAsync<DaybookException>(OpenBothAsync<ReadsPositions, OrderedMarks>);
 
-        Assert.Contains($"'{typeof(Strict)}'", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"'{typeof(StrictMarks)}'", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"'{typeof(ReadsPositions)}'", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"'{typeof(OrderedMarks)}'", refusal.Message, StringComparison.Ordinal);
 
         Task<Book> OpenBothAsync<TChain, TMarks>()
             where TChain : ChainProjection
             where TMarks : Marks => Builder(8).AddProjection<TChain, Chain>().AddProjection<TMarks, Watermarks>().OpenAsync().AsTask();
     }
 
-    [Fact]
-    public async Task Older_book_gets_the_edition_by_following_the_refusals()
+    [Theory]
+    [InlineData("runs ByPartition", ProjectionOrder.ByPartition), InlineData("runs ByRecord", ProjectionOrder.ByRecord)]
+    public async Task Build_of_an_earlier_release_keeps_its_rows_and_its_order(string build, ProjectionOrder order)
     {
-        await _records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(BookLevels.V04)));
+        var rows = await BuildAsync(build);
+        await ForgetRulesAsync();
+        await RefusedAsync(OpenAsync<ChainProjection>(), "<DaybookEdition>1</DaybookEdition>");
+        await (await OpenAsync<Acknowledged>()).DisposeAsync();
+
+        await using var book = await OpenAsync<ChainProjection>();
+
+        await book.WaitUntilSettledAsync();
+        Assert.Equal(rows, await book.ReadModel<Chain>().GetAsync(Chain.Key));
+        Assert.All(book.Projections.Status, status => Assert.Equal(order, status.Order));
+        Assert.Empty(ProblemsOf(book));
+    }
+
+    [Fact]
+    public async Task Build_of_an_earlier_release_that_lacks_its_declared_order_is_reported_until_a_new_version_replaces_it()
+    {
+        await BuildAsync("runs ByPartition");
+        await ForgetRulesAsync();
         await using (var old = await OpenAsync<Declared>())
         {
             await RingAsync(old);
             Assert.Contains("Out of order", Assert.Single(ProblemsOf(old)), StringComparison.Ordinal);
-            await RefusedAsync(old.Projections.AcceptOrderAsync("chain").AsTask(), "upgrade finalize");
         }
-        await RefusedAsync(OpenAsync<NextStrict>(), "upgrade finalize");
-        await using (var old = await OpenAsync<Declared>())
-            await old.Admin.FinalizeUpgradeAsync();
-        await RefusedAsync(OpenAsync<Strict>(), "Raise the Version");
 
-        await using var book = await OpenAsync<NextStrict>();
+        await using var book = await OpenAsync<NextVersion>();
 
         Assert.Equal(await RingAsync(book), Chain.Of(await Bells.ByCommandAsync(book)));
         Assert.Empty(ProblemsOf(book));
     }
 
     [Fact]
-    public Task Edition_refuses_a_sink_without_an_order() => RefusedAsync(
+    public Task Sink_without_an_order_is_refused() => RefusedAsync(
         new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(new Testing.Clusters.HastyProjections(new())))
-            .AddHandlers(typeof(Bells)).AddProjection<Strict, Chain>().OpenAsync().AsTask(),
+            .AddHandlers(typeof(Bells)).AddProjection<ReadsPositions, Chain>().OpenAsync().AsTask(),
         "cannot store one position");
 
     [Fact]
     public async Task Build_that_has_left_the_order_is_reported_until_it_is_accepted()
     {
         await new IncompleteRecord(_records, default).AcceptOrderAsync(new("chain", 1), 1, default); // for a file that was deleted since
-        await using (var first = await OpenAsync<ChainProjection>())
+        await using (var first = await OpenLeavableAsync())
         {
-            await RingAsync(first);
             await RefusedAsync(first.Projections.AcceptOrderAsync("chain").AsTask(), "nothing to accept");
             await LeaveOrderAsync(first);
-            Assert.Contains("accept chain --order", Assert.Single(ProblemsOf(first)), StringComparison.Ordinal);
         }
-        await using (var second = await OpenAsync<ChainProjection>())
+        await ForgetRulesAsync();
+        await using (var second = await OpenAsync<Acknowledged>())
         {
             await RingAsync(second);
-            Assert.Single(ProblemsOf(second));
+            Assert.Contains("accept chain --order", Assert.Single(ProblemsOf(second)), StringComparison.Ordinal);
             await second.Projections.AcceptOrderAsync("chain");
             Assert.Empty(ProblemsOf(second));
         }
@@ -211,6 +202,36 @@ public sealed class OrderRuleTests : IDisposable
         return await book.ReadModel<Chain>().GetAsync(Chain.Key);
     }
 
+    /// <returns>The rows of the build.</returns>
+    private async Task<Chain?> BuildAsync(string kind)
+    {
+        await using var book = await (kind switch
+        {
+            "runs ByPartition" => OpenAsync<ParallelChainProjection>(),
+            "runs ByRecord" => OpenAsync<Sequenced>(),
+            _ => OpenLeavableAsync(),
+        });
+        if (kind == "has left the order")
+            await LeaveOrderAsync(book);
+        return await RingAsync(book);
+    }
+
+    /// <summary>A build by record continues for a projection that asks for no order, and then passes a parked partition.</summary>
+    private async Task<Book> OpenLeavableAsync()
+    {
+        await BuildAsync("runs ByRecord");
+        var book = await OpenAsync<ParallelChainProjection>();
+        await book.WaitUntilSettledAsync();
+        return book;
+    }
+
+    /// <summary>Leaves the book as one that 0.6.0 has used.</summary>
+    private async Task ForgetRulesAsync()
+    {
+        var record = await _records.ReadAsync($"{BookKeys.Features}/rules");
+        await _records.DeleteAsync(record!.Key, record.Version);
+    }
+
     private Task<Book> OpenAsync<TChain>(int partitions = 8)
         where TChain : ChainProjection => Builder(partitions).AddProjection<TChain, Chain>().OpenAsync(logging: _log).AsTask();
 
@@ -225,11 +246,11 @@ public sealed class OrderRuleTests : IDisposable
         public Watermarks? Apply(string key, Watermarks? document, ProjectedEvent projected) => document;
     }
 
-    [Projection("marks"), DaybookEdition(1)]
-    private sealed class StrictMarks : Marks;
+    [Projection("marks")]
+    private sealed class OrderedMarks : Marks;
 
     [Projection("chain")]
-    private class ReadsPositions : ChainProjection, IDocumentProjection<Chain>
+    private sealed class ReadsPositions : ChainProjection, IDocumentProjection<Chain>
     {
         IEnumerable<string> IDocumentProjection<Chain>.KeysOf(ProjectedEvent projected) =>
             projected.Recorded.Position.Offset.Value >= 0 ? [Chain.Key] : [];
@@ -238,12 +259,12 @@ public sealed class OrderRuleTests : IDisposable
     [Projection("chain", Order = ProjectionOrder.ByCommand)]
     private sealed class Declared : ChainProjection;
 
+    [Projection("chain", Order = ProjectionOrder.ByRecord)]
+    private sealed class Sequenced : ChainProjection;
+
     [Projection("chain"), DaybookEdition(1)]
-    private sealed class Strict : ReadsPositions;
+    private sealed class Acknowledged : ChainProjection;
 
-    [Projection("chain", Version = 2), DaybookEdition(1)]
-    private sealed class NextStrict : ReadsPositions;
-
-    [Projection("chain", Order = ProjectionOrder.ByPartition), DaybookEdition(1)]
-    private sealed class StrictByPartition : ChainProjection;
+    [Projection("chain", Version = 2)]
+    private sealed class NextVersion : ChainProjection;
 }

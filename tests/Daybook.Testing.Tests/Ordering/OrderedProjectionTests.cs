@@ -49,27 +49,8 @@ public sealed class OrderedProjectionTests : IDisposable
         Assert.All(StatusOf(book, "watermarks"), status => Assert.Equal(ProjectionOrder.ByRecord, status.Order));
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task Other_partitions_continue_while_one_is_parked(bool failsInParticipant)
-    {
-        await using (var first = await OpenAsync<ChainProjection>())
-        {
-            await first.SendAsync<object>(failsInParticipant ? new RingBoth(1, 2, -2) : new Ring(2, -1), new(Guid.NewGuid()));
-            await SendAsync(first);
-            await Wait.UntilAsync(() => StatusOf(first).Count(status => status.Lag == 0) == 7, "the other partitions");
-        }
-        await using var book = await OpenAsync<ChainProjection>();
-        var parked = await ParkedAsync(book);
-
-        book.Projections.Skip("chain", parked.ParkedAt!.Position);
-
-        Assert.Equal((await Bells.ByCommandAsync(book)).Count - 1, (await ShownAsync(book))!.Count);
-        Assert.All(StatusOf(book), status => Assert.True(status.HasLeftOrder));
-        Assert.Equal(parked.Partition, Assert.Single(StatusOf(book), status => status.Skipped == 1).Partition);
-    }
-
     [Fact]
-    public async Task Build_stays_in_order_if_nothing_passes_its_parked_event()
+    public async Task Build_stays_in_order_when_its_parked_event_is_skipped()
     {
         await using var book = await OpenAsync<ChainProjection>();
         await book.SendAsync(new Ring(2, -1), new(Guid.NewGuid()));
@@ -79,18 +60,6 @@ public sealed class OrderedProjectionTests : IDisposable
 
         Assert.Equal(await RingAsync(book), Chain.Of((await Bells.ByCommandAsync(book)).Skip(1)));
         Assert.All(StatusOf(book), status => Assert.False(status.HasLeftOrder));
-    }
-
-    [Fact]
-    public async Task Build_keeps_the_order_that_it_began_with()
-    {
-        await using (var first = await OpenAsync<ParallelChainProjection>())
-            await RingAsync(first);
-
-        await using var book = await OpenAsync<ChainProjection>();
-
-        Assert.Equal((await RingAsync(book))!.Count, (await Bells.ByCommandAsync(book)).Count);
-        Assert.All(StatusOf(book), status => Assert.Equal(ProjectionOrder.ByPartition, status.Order));
     }
 
     [Fact]
@@ -138,7 +107,7 @@ public sealed class OrderedProjectionTests : IDisposable
     private static async Task<ProjectionStatus> ParkedAsync(Book book)
     {
         await Wait.UntilAsync(() => StatusOf(book).Any(status => status.ParkedAt is not null), "a parked partition");
-        return Assert.Single(StatusOf(book), status => status.State == ProjectionState.Parked);
+        return Assert.Single(StatusOf(book), status => status.ParkedAt is not null);
     }
 
     private static async Task<Chain?> ShownAsync(Book book)

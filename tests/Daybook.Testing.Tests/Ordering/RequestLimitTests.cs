@@ -62,6 +62,6 @@ public sealed class RequestLimitTests
         }, settings);
     }
 
-    [Projection("chain"), DaybookEdition(1)]
+    [Projection("chain")]
     private sealed class Ordered : ChainProjection;
 }

@@ -74,31 +74,13 @@ public sealed class SiloWaitTests
     });
 
     [Fact]
-    public void Lead_reports_a_build_that_has_left_the_order_until_any_silo_accepts_that() => Run<ChainProjection>(
-        lead: 5, async (cluster, silos) =>
-        {
-            await cluster.SendAsync(new Ring(0, -1));
-            for (var bell = 1; bell < 12; bell++)
-                await cluster.SendAsync(new Ring(bell, bell));
-            while (!silos.SelectMany(Owned).Any(status => status.IsOutOfOrder))
-                await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
-            Assert.Equal(5, silos.SelectMany(Owned).Single(status => status.IsOutOfOrder).Partition.Value);
-
-            await silos.First(silo => silo != OwnerOf(silos, 5)).Projections.AcceptOrderAsync("chain");
-
-            Assert.DoesNotContain(silos.SelectMany(Owned), status => status.IsOutOfOrder);
-            var record = new IncompleteRecord(silos[0].Storage.Value!.Coordinator, default);
-            Assert.NotNull((await record.ReadAsync(new("chain", 1), default)).UnorderedBuild);
-        });
-
-    [Fact]
     public void So_does_a_reply_that_waits_for_an_atomic_projection() => Assert.Equal(Commands / 3 * 2, CountRequests<Atomic>());
 
     [Fact]
     public void Reply_waits_on_each_partition_for_a_build_by_record() => Assert.True(CountRequests<ByRecord>() > Commands);
 
     [Theory, InlineData(0), InlineData(5)]
-    public void Build_of_the_edition_stops_on_all_silos_and_resumes_at_any(int lead) => Run<Strict>(lead, SkipAsync);
+    public void Build_stops_on_all_silos_and_resumes_at_any(int lead) => Run<ChainProjection>(lead, SkipAsync);
 
     [Fact]
     public void Former_owner_neither_lists_nor_resumes_a_partition() => Run<ByPartition>(lead: 0, (_, silos) =>
@@ -240,7 +222,4 @@ public sealed class SiloWaitTests
     {
         IEnumerable<string> IDocumentProjection<Chain>.KeysOf(ProjectedEvent projected) => [$"{((Rang)projected.Body).Command}"];
     }
-
-    [Projection("chain"), DaybookEdition(1)]
-    private sealed class Strict : ChainProjection;
 }

@@ -3,7 +3,6 @@ using Daybook.Projections;
 namespace Daybook.Testing.Tests.Ordering;
 
 /// <summary>Twenty ordered projections that count events, and show each to an <see cref="Observer"/>.</summary>
-[DaybookEdition(1)]
 internal static class TwentyBuilds
 {
     public static DaybookBuilder AddTwentyBuilds(this DaybookBuilder book) => book

@@ -17,7 +17,7 @@ internal enum ClubCommand
 }
 
 /// <summary>
-/// An ordinary application in the edition: accounts and members, three projections, a reaction and a timer. Replies wait for one of the
+/// An ordinary application: accounts and members, three projections, a reaction and a timer. Replies wait for one of the
 /// projections.
 /// </summary>
 [DaybookEdition(1)]

@@ -17,6 +17,9 @@ internal sealed record BookSeams
     /// <summary>Wraps what the search for a command id asks of other partitions, for tests that observe or change it.</summary>
     public Func<IIdPeers, IIdPeers> IdPeers { get; init; } = static peers => peers;
 
+    /// <summary>False for tests of a cluster in which a process of 0.6.0 does not claim command ids.</summary>
+    public bool ClaimsIds { get; init; } = true;
+
     /// <summary>Wraps the steps of all jobs, for tests that inject faults.</summary>
     public Func<Job, JobStep, JobStep>? Steps { get; init; }
 

@@ -104,14 +104,8 @@ public sealed class ModelRegistration
         where TResult : notnull => decision.Whole;
 
     /// <summary>Declares that a registered state is stored with its private members.</summary>
-    /// <param name="setsId">Whether an empty <c>Id</c> property gets the aggregate's key.</param>
-    public void AsPlainClass<TState>(bool setsId)
-    {
-        var aggregate = _model.AggregateOf(typeof(TState))!;
-        aggregate.IsPlainClass = true;
-        if (setsId && !aggregate.Edition.FollowsConventions)
-            aggregate.Conventions = new() { Id = IdProperty.Of(typeof(TState)) };
-    }
+    /// <param name="setsId">Has no effect. Plugins that were built with 0.6.0 pass it.</param>
+    public void AsPlainClass<TState>(bool setsId = true) => _model.AggregateOf(typeof(TState))!.IsPlainClass = true;
 
     /// <summary>Declares that the folds of a registered state receive an <see cref="EventWithContext"/>.</summary>
     public void WithContext<TState>() => _model.AggregateOf(typeof(TState))!.WrapsEvents = true;

@@ -80,7 +80,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var reader = new BookReader(transactions, models);
         var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time)
         {
-            IsObserved = observedAs is not null, Jobs = jobs, Edition = () => models.Now.Edition,
+            IsObserved = observedAs is not null,
+            Jobs = jobs,
         };
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
         var replies = new WaitedReplies(partitions, waits ?? ReplySetup.None, scheduler, time, () => models.Objects.Logger);

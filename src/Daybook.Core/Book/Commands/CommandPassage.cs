@@ -94,14 +94,11 @@ internal sealed partial class CommandPassage(
     }
 
     /// <summary>What replaces the failure of a behavior; null when the failure stands.</summary>
-    private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure)
+    private ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure)
     {
         var (behavior, cause) = (new BehaviorRole(model.Behaviors[step].Type), (failure as Outcome.Rejected)?.Reason ?? failure);
         var isAllowed = !RecordedOutcomes.IsCancellation(failure, cancellationToken) && !AccessDenial.Is(cause, behavior);
-        var replacement = await ReplacementAsync(step, options, failure, isAllowed).ConfigureAwait(false);
-        if (replacement is Outcome.Accepted || (replacement is not (null or Outcome.InDoubt) && ReferenceEquals(replacement, _recorded)))
-            AccessDenial.WarnIfFormer(cause, [behavior], pipeline.Models.Objects.Logger);
-        return replacement;
+        return ReplacementAsync(step, options, failure, isAllowed);
     }
 
     private async ValueTask<Outcome?> ReplacementAsync(int step, CommandOptions options, object failure, bool isAllowed)

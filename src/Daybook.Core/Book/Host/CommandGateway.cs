@@ -170,14 +170,8 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
         return await resend().ConfigureAwait(false);
     }
 
-    private bool MayOverruleAmong(object failure, IEnumerable<Type> behaviors)
-    {
-        BehaviorRole[] roles = [.. behaviors.Select(type => new BehaviorRole(type))];
-        if (AccessDenial.IsAmong(failure, roles))
-            return false;
-        AccessDenial.WarnIfFormer(failure, roles, client.Models.Objects.Logger);
-        return true;
-    }
+    private static bool MayOverruleAmong(object failure, IEnumerable<Type> behaviors) =>
+        !AccessDenial.IsAmong(failure, [.. behaviors.Select(type => new BehaviorRole(type))]);
 
     /// <summary>Null if the command has no handler.</summary>
     private SentCommand? TryBind<TCommand>(TCommand command)

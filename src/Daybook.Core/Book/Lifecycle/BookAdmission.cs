@@ -25,7 +25,8 @@ namespace Daybook;
 internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
 {
     private readonly StoredStreams _streams = new(storage, plan.Scheduler);
-    private (BookModel Model, ShapeCheck Shapes) _checked;
+    private (BookModel Model, ShapeCheck Shapes, RuleReport? Rules) _checked;
+    private RecordedShape[] _twins = [];
 
     /// <summary>Receives what the checks find.</summary>
     public ILogger Logger { get; init; } = plan.Logger;
@@ -37,7 +38,6 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     public async ValueTask CheckProcessAsync(CancellationToken cancellationToken)
     {
         var model = plan.Models.Now;
-        OrderChecks.RequireLevel(plan.ReadModels.Classes.Select(each => each.Class), plan.Map.Count, storage.Level);
         if (plan.Seams.IsChecked)
             await DeclaredCategories.RequireKnownAsync(model, plan.ReadModels.Classes, _streams, cancellationToken).ConfigureAwait(false);
         await CheckModelAsync(model, replaced: null, cancellationToken).ConfigureAwait(false);
@@ -50,7 +50,7 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         if (storage.FoundLevel < BookLevels.V06)
             await RecordBeforeRaiseAsync(cancellationToken).ConfigureAwait(false);
         var book = await storage.EstablishAsync(plan.KeyNaming, random, cancellationToken).ConfigureAwait(false);
-        await RecordModelAsync(cancellationToken).ConfigureAwait(false);
+        await RecordModelAsync(book, cancellationToken).ConfigureAwait(false);
         if (SendsCommands && !_checked.Model.Shapes.IsTrial)
             await new NewReactions(book, plan.Time).RecordAsync(plan.ReadModels.Reactions, cancellationToken).ConfigureAwait(false);
         if (plan.ClaimsIds)
@@ -71,8 +71,11 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     public async ValueTask AdmitPluginsAsync(BookModel model, bool records, CancellationToken cancellationToken)
     {
         await CheckModelAsync(model, plan.Models.Now, cancellationToken).ConfigureAwait(false);
-        if (records)
-            await RecordModelAsync(cancellationToken).ConfigureAwait(false);
+        if (!records)
+            return;
+        if (storage.FoundLevel < BookLevels.V06)
+            _twins = await TimerTwins.RecordAsync(storage.Coordinator, model, cancellationToken).ConfigureAwait(false);
+        await RecordModelAsync(storage, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The checks of the first model and of each change of plugins.</summary>
@@ -90,7 +93,21 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
             Renames = new(model, _streams, category => IsGivenUp(category, replaced)),
         };
         await shapes.RequireAsync(Logger, cancellationToken).ConfigureAwait(false);
-        _checked = (model, shapes);
+        _checked = (model, shapes, await CheckRulesAsync(model, shapes, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <returns>Null for a trial, which records nothing.</returns>
+    private async ValueTask<RuleReport?> CheckRulesAsync(BookModel model, ShapeCheck shapes, CancellationToken cancellationToken)
+    {
+        var consumers = plan.ReadModels.Classes;
+        var rules = new RuleReport(storage, model, consumers.Select(consumer => consumer.Class))
+        {
+            HasSeveralPartitions = plan.Map.Count > 1,
+            TakesPlugins = plan.Models.MayChange,
+        };
+        await rules.CheckAsync(hasShapes: shapes.Earlier.Count + shapes.EarlierKeys.Count > 0, cancellationToken).ConfigureAwait(false);
+        plan.KeptOrders.Learn(rules.Kept, [.. consumers.Select(consumer => consumer.Name)]);
+        return model.Shapes.IsTrial ? null : rules;
     }
 
     /// <summary>What only a book below level 0.6.0 gets.</summary>
@@ -98,14 +115,17 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     {
         var expires = plan.Features.Services.OfType<IExpiresEvents>().Any();
         await DeletedEventsWarning.RunAsync(storage, expires, Logger, cancellationToken).ConfigureAwait(false);
+        _twins = await TimerTwins.RecordAsync(storage.Coordinator, _checked.Model, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The records of the first model and of each change of plugins.</summary>
-    private async ValueTask RecordModelAsync(CancellationToken cancellationToken)
+    private async ValueTask RecordModelAsync(StoredBook book, CancellationToken cancellationToken)
     {
-        var (model, shapes) = _checked;
+        var (model, shapes, rules) = _checked;
+        if (rules is not null)
+            await rules.RecordAsync(book, Logger, cancellationToken).ConfigureAwait(false);
         await shapes.RecordAsync(Logger, cancellationToken).ConfigureAwait(false);
-        TimerTwins.LinkRecorded(model, shapes.EarlierKeys, Logger);
+        TimerTwins.LinkRecorded(model, shapes.EarlierKeys.Concat(_twins), Logger);
         await FoldChanges.AdmitAsync(storage, model, shapes.Earlier, Logger, cancellationToken).ConfigureAwait(false);
     }
 

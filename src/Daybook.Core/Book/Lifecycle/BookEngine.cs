@@ -120,6 +120,7 @@ internal sealed class BookEngine
     {
         Level = () => Storage.Value is null ? null : Level.Value,
         Leads = _leads,
+        KeepsOrder = (projection, token) => Plan.KeptOrders.HasAsync(projection, Storage.TriedAsync, token),
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
         WaitAtOwner = (projection, position, token) => Client!.Partitions.ProjectedAsync(projection, position, token),
     };

@@ -17,8 +17,6 @@ internal static partial class BookFactory
     {
         foreach (var warning in plan.Models.Now.Warnings.Texts)
             LogModelWarning(plan.Logger, warning);
-        foreach (var guess in plan.Models.Now.Warnings.Guesses)
-            guess.Log(plan.Logger);
         ListenToModel(plan);
         plan.Models.Changed += () => ListenToModel(plan);
         foreach (var category in plan.Map.Rule.Categories.Except(plan.Models.Now.Aggregates.Select(aggregate => aggregate.Category)))

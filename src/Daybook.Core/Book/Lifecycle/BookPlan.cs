@@ -2,6 +2,7 @@ using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Core.Upgrade;
 using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
@@ -12,8 +13,6 @@ namespace Daybook;
 /// <summary>What a book is started with.</summary>
 internal sealed record BookPlan
 {
-    private bool? _claimsIds;
-
     public required Func<CancellationToken, ValueTask<ILedgerStore>> Ledgers { get; init; }
 
     public required Func<CancellationToken, ValueTask<ICoordinator>> Coordinator { get; init; }
@@ -62,9 +61,11 @@ internal sealed record BookPlan
     /// <summary>Whether several processes own partitions at the same time.</summary>
     public bool IsSpread => Seams.Network is { HasOneOwner: false };
 
-    /// <summary>Whether this process claims command ids at their homes, once the book has the level. It follows the model that the process
-    /// starts with.</summary>
-    public bool ClaimsIds => _claimsIds ??= Map.Count > 1 && IsSpread && Models.Now.Edition.ClaimsIds;
+    /// <summary>Whether this process claims command ids at their homes.</summary>
+    public bool ClaimsIds => Map.Count > 1 && IsSpread && Seams.ClaimsIds;
+
+    /// <summary>Is filled by the admission, and read by the check of the read models.</summary>
+    public KeptOrders KeptOrders => LazyInitializer.EnsureInitialized(ref field, () => new(Scheduler));
 
     /// <summary>The sizes that partitions keep to at this moment.</summary>
     public PartitionLimits Limits => PartitionMemory.Now.Limits;

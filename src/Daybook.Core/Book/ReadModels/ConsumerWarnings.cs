@@ -24,21 +24,6 @@ internal sealed partial class ConsumerWarnings(ILogger logger)
         }
     }
 
-    /// <summary>Warns of projections whose inspected code costs them the order by command.</summary>
-    public void ReportGuesses(IEnumerable<OpenProjection> consumers, ReadModelSite site)
-    {
-        foreach (var consumer in site.Partitions() > 1 ? consumers : [])
-        {
-            var canMerge = consumer.Audience.Mirror is null && OrderRule.ObstacleOf(consumer.Writer, site.IsSpread) is null;
-            if (canMerge && consumer.Audience.Order is { IsGuessed: true, Wanted: ProjectionOrder.ByRecord } rule)
-            {
-                new Guess($"{rule.Class}",
-                    "its code may rely on rising offsets, so a new build gets its events by record, not as commands emitted them",
-                    $"Set Order in its [Projection] attribute, or {Edition.Setting} in its project").Log(logger);
-            }
-        }
-    }
-
     [LoggerMessage(1830, LogLevel.Warning, "{Consumer} handles '{Old}', but never gets such an event: an upcast reads it as '{Read}'. " +
         "Handle that type instead, or remove the code for the old one. A projection then needs a new Version")]
     private static partial void LogMissesEvents(ILogger logger, string consumer, string old, string read);

@@ -125,7 +125,6 @@ internal sealed record OpenProjections(
             var projections = await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, cancellationToken).ConfigureAwait(false);
             var warnings = new ConsumerWarnings(logging.CreateLogger<ProjectionHost>());
             warnings.Report(plan.MayRun ? projections : [], plan.Decoder.Registered);
-            warnings.ReportGuesses(plan.MayRun ? projections : [], plan.Site);
             foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffect>())
                 reaction.Logger = logging.CreateLogger<ProjectionHost>();
             var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)

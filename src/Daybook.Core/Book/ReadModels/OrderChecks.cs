@@ -1,32 +1,17 @@
-using Daybook.Coordination;
 using Daybook.Projections;
 
 namespace Daybook;
 
-/// <summary>Fails the start if a projection of the edition cannot have its order. With one partition, all orders are the same.</summary>
+/// <summary>Fails the start if a projection cannot have its order. With one partition, all orders are the same.</summary>
 internal static class OrderChecks
 {
-    /// <summary>The store and the sink open independently, so each checks the level if it is known by then.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no order yet.</exception>
-    public static void RequireLevel(IEnumerable<Type> consumers, int partitions, Version? level)
-    {
-        if (partitions == 1 || level is null || level >= BookLevels.V05)
-            return;
-        foreach (var consumer in consumers)
-        {
-            if (OrderRule.Of(consumer, static () => null) is { IsRequired: true, WantsMerge: true } rule)
-                throw rule.LevelRefusal();
-        }
-    }
-
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book, the sink or a stored build cannot give
-    /// the order.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the sink or a stored build cannot give the order.
+    /// </exception>
     public static async ValueTask RequireAsync(IEnumerable<OpenProjection> consumers, ReadModelSite site, CancellationToken token)
     {
-        if (site.Partitions() is not (> 1 and var partitions))
+        if (site.Partitions() is not > 1)
             return;
-        var required = consumers.Where(consumer => consumer.Audience.Order is { IsRequired: true }).ToList();
-        RequireLevel(required.Select(consumer => consumer.Audience.Order!.Class), partitions, site.Level());
+        var required = consumers.Where(consumer => consumer.Audience.Order is not null).ToList();
         foreach (var consumer in required)
         {
             var rule = consumer.Audience.Order!;
@@ -34,13 +19,13 @@ internal static class OrderChecks
                 throw rule.Refusal(
                     $"{obstacle} Keep the read models in PostgreSQL, or set Order = ProjectionOrder.ByPartition if it needs no order.");
         }
-        if (await CompareAsync(required, token).ConfigureAwait(false) is { } refusal)
+        if (await CompareAsync(required, site, token).ConfigureAwait(false) is { } refusal)
             throw refusal;
     }
 
     /// <summary>Commands work while the sink is down, so that does not fail the start. The <see cref="OrderReport"/> compares later.
     /// </summary>
-    private static async ValueTask<DaybookException?> CompareAsync(List<OpenProjection> consumers, CancellationToken token)
+    private static async ValueTask<DaybookException?> CompareAsync(List<OpenProjection> consumers, ReadModelSite site, CancellationToken token)
     {
         List<DaybookException> refusals = [];
         foreach (var consumer in consumers)
@@ -51,7 +36,8 @@ internal static class OrderChecks
             try
             {
                 var position = await writer.ReadCurrentPositionAsync(token).ConfigureAwait(false);
-                if (position is not (null or IOrderedWriter.Start) && RefusalOf(rule, OrderMark.Parse(position).Mark) is { } refusal)
+                if (position is not (null or IOrderedWriter.Start) && RefusalOf(rule, OrderMark.Parse(position).Mark) is { } refusal
+                    && !await site.KeepsOrder(consumer.Writer.Projection, token).ConfigureAwait(false))
                     refusals.Add(refusal);
             }
             catch (DaybookException e) when (e.IsTransient)
@@ -71,8 +57,9 @@ internal static class OrderChecks
     {
         var hasLeft = mark is { HasLeft: true };
         var view = mark is null || hasLeft ? ProjectionOrder.ByPartition : mark.View;
-        return rule.IsMetBy(view, hasLeft) ? null : rule.Refusal(
-            $"Its stored build {(hasLeft ? "has left the order" : $"runs {view}")}. Raise the Version in its [Projection] attribute to " +
-            $"rebuild it, or set Order = ProjectionOrder.{view} to keep the build if its rows do not depend on the order.");
+        return rule.IsMetBy(view, hasLeft) && (view == rule.Wanted || !rule.IsDefault) ? null : rule.Refusal(
+            $"Its stored build {(hasLeft ? "has left the order" : $"runs {view}")}. Set Order = ProjectionOrder.{view} to keep the " +
+            "build, if its rows do not depend on the order. Or raise the Version in its [Projection] attribute to rebuild it, but only " +
+            "if none of its events were truncated or have expired.");
     }
 }

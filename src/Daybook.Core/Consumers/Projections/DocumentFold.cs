@@ -117,8 +117,7 @@ public sealed partial class DocumentFold<TDocument>(
     }
 
     /// <summary>Applies the events that were passed to <see cref="Plan"/> to the loaded documents, in order.</summary>
-    /// <remarks>For a projection in the edition, it may fold different documents on different threads. All have ended when it returns.
-    /// </remarks>
+    /// <remarks>It may fold different documents on different threads. All have ended when it returns.</remarks>
     /// <exception cref="PoisonEventException">The projection threw, or returned a document that cannot be stored.</exception>
     public void Apply()
     {

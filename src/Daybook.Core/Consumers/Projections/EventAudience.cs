@@ -134,7 +134,7 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         {
             Uses = read,
             Declared = declared,
-            Order = OrderRule.Of(reader, () => uses.Value),
+            Order = OrderRule.Of(reader),
             IsUnsure = () => received is null && uses.Value?.IsComplete != true,
         };
     }

@@ -19,10 +19,6 @@ internal sealed class EventEscapes(Type? reader, Func<Assembly, bool> isApplicat
     public bool AreIn(IReadOnlyList<MethodInfo> calls) =>
         calls.Any(call => IsReflective(call) || HandsOver(call)) || (calls.Any(ReadsType) && calls.Any(Compares));
 
-    /// <summary>The types of the arguments by which a method gives positions of events to unknown code.</summary>
-    public IEnumerable<Type> EventsHandedOverBy(IEnumerable<MethodInfo> calls) =>
-        calls.Where(HandsOver).SelectMany(call => call.GetParameters(), (_, each) => each.ParameterType).Where(HoldsEvents);
-
     private static bool IsReflective(MethodInfo call) => call.Name is nameof(Delegate.DynamicInvoke) or nameof(Type.InvokeMember)
         || (call.Name == nameof(MethodBase.Invoke)
             && (call.DeclaringType == typeof(MethodBase) || call.DeclaringType == typeof(MethodInvoker)));

@@ -11,9 +11,6 @@ internal sealed record EventUses(IReadOnlySet<string> Names, IReadOnlySet<Type> 
     /// <summary>False if it may handle further types, in code that could not be read.</summary>
     public bool IsComplete { get; init; } = true;
 
-    /// <summary>What the application's code reads of positions.</summary>
-    public OffsetUse Offsets { get; init; }
-
     /// <summary>The uses of code that has a handler for each of some types.</summary>
     public static EventUses Of(IReadOnlySet<Type> handled) => new(new HashSet<string>(), handled, handled);
 

@@ -29,7 +29,6 @@ internal sealed class MentionedEvents(Type? reader)
     private readonly Dictionary<Assembly, Type[]> _types = [];
     private bool _isComplete = true;
     private bool _isOneMethod;
-    private OffsetUse _offsets;
 
     public static EventUses UsesOf(MethodInfo reader) => new MentionedEvents(reader.DeclaringType) { _isOneMethod = true }.Find([reader]);
 
@@ -61,7 +60,7 @@ internal sealed class MentionedEvents(Type? reader)
                 _isComplete = false; // it needs an assembly that is not there, or was made at run time and shows no code
             }
         }
-        return new(_names, _mentioned, _tested) { IsComplete = _isComplete && !_seen.IsExceeded, Offsets = _offsets };
+        return new(_names, _mentioned, _tested) { IsComplete = _isComplete && !_seen.IsExceeded };
     }
 
     private void Read(MethodBase method, int depth)
@@ -74,7 +73,6 @@ internal sealed class MentionedEvents(Type? reader)
         _names.UnionWith(CodeReader.TextsOf(method).Where(EngineEvents.Has));
         var members = CodeReader.MembersOf(method, withTypes: true).ToList();
         var escapes = new EventEscapes(_isOneMethod ? null : reader, assembly => TypesOf(assembly).Length > 0);
-        _offsets |= OffsetUses.In(method, members, escapes);
         _isComplete &= !escapes.AreIn([.. members.OfType<MethodInfo>()])
             && (depth < Depth || members.SelectMany(ReachedBy).All(_seen.Contains));
         foreach (var member in members)

@@ -187,7 +187,7 @@ internal sealed class HeldPartition : IAsyncDisposable
             && await ParkAsync(new DeliveredEvent(events[0], failed), Crashed, isReplay).ConfigureAwait(false))
             (first, failed) = (1, 0);
         else if (pause > TimeSpan.Zero)
-            await PauseEventAsync(pause, isReplay).ConfigureAwait(false);
+            await PauseAsync(pause).ConfigureAwait(false);
         for (var (next, attempt) = (first, failed + 1); next < events.Count;)
         {
             var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler) { Session = session };
@@ -200,7 +200,7 @@ internal sealed class HeldPartition : IAsyncDisposable
                 (next, attempt) = (run.Next + 1, 1);
                 continue;
             }
-            await PauseEventAsync(FailedAttempts.Backoff.After(attempt), isReplay).ConfigureAwait(false);
+            await PauseAsync(FailedAttempts.Backoff.After(attempt)).ConfigureAwait(false);
             (next, attempt) = (run.Next, attempt + 1);
         }
     }
@@ -231,15 +231,6 @@ internal sealed class HeldPartition : IAsyncDisposable
             Pass(delivery.After);
         await _context.TryApplyNotesAsync(Partition).ConfigureAwait(false);
         return true;
-    }
-
-    private async Task PauseEventAsync(TimeSpan pause, bool isReplay)
-    {
-        if (!isReplay)
-            Turn.MayBePassed = !_context.NackHoldsAllEvents;
-        await PauseAsync(pause).ConfigureAwait(false);
-        if (!isReplay)
-            Turn.MayBePassed = false;
     }
 
     private Task PauseAsync(TimeSpan pause) => _context.Scheduler.DelayAsync(pause, _context.Time, Lost);

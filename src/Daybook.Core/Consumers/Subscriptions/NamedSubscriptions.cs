@@ -16,9 +16,6 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
     /// <summary>The book's supervisor; null in a client of silos.</summary>
     public JobSupervisor? Jobs { get; init; }
 
-    /// <summary>Returns the book's edition, which plugins can change.</summary>
-    public required Func<Edition> Edition { get; init; }
-
     /// <summary>Shares a subscription with all others of its name for as long as it is enumerated.</summary>
     public async IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
         string name, EventFilter? filter, BookPosition? from, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -37,7 +34,6 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         {
             IsObserved = IsObserved, Parked = new ParkedEvents(record, partitions), Jobs = Jobs ?? new(scheduler, time),
             Closing = feeds.Closing.Token,
-            NackHoldsAllEvents = Edition().NackHoldsAllEvents,
         };
         var first = new SubscriptionState
         {

@@ -14,22 +14,11 @@ internal sealed class PartitionTurn(SubscriptionContext context, HeldPartition h
     /// <summary>Runs <see cref="RequestAsync"/>.</summary>
     public Job? Job { get; set; }
 
-    /// <summary>Without the edition, the other partitions continue while an event waits for its next attempt.</summary>
-    public bool MayBePassed
-    {
-        get => Volatile.Read(ref field);
-        set
-        {
-            Volatile.Write(ref field, value);
-            context.Handover.Wake();
-        }
-    }
-
     /// <summary>Whether all its events up to a place are known to be done.</summary>
     public bool IsPast(SequenceNumber place)
     {
         lock (_lock)
-            return MayBePassed || _bound.Clears(held.Place.Next) >= place;
+            return _bound.Clears(held.Place.Next) >= place;
     }
 
     /// <summary>Asks for a bound, and wakes the handover when it has arrived.</summary>

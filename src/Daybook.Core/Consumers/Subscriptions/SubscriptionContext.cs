@@ -22,9 +22,6 @@ internal sealed record SubscriptionContext(
     /// <summary>Whether the book reports metrics. A simulated one does not: measuring the lag is work, and would change its run.</summary>
     public bool IsObserved { get; init; }
 
-    /// <inheritdoc cref="Edition.NackHoldsAllEvents"/>
-    public bool NackHoldsAllEvents { get; init; }
-
     public TenantScope Scope => Filter.Tenant is { } tenant ? TenantScope.Named(tenant) : default;
 
     public required ParkedEvents Parked { get; init; }

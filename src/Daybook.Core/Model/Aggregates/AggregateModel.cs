@@ -13,7 +13,6 @@ internal sealed class AggregateModel
     private readonly FoldMethods<Func<object, object>> _creates;
     private readonly FoldMethods<Func<object, object, object>> _applies;
     private readonly StreamNames _names;
-    private bool _hasReportedSkip;
 
     /// <param name="stateType">The state.</param>
     /// <param name="category">The category of its streams.</param>
@@ -25,7 +24,6 @@ internal sealed class AggregateModel
         (StateType, Category, _creates, _applies) = (stateType, category, creates, applies);
         (_names, Spent) = (new StreamNames(Category), new SpentStates(this));
         IsOverwritten = stateType.GetCustomAttribute<OverwrittenAttribute>() is not null;
-        Edition = Edition.Of(stateType);
         Queues = QueuedEvents.Of(stateType);
         if (_creates.Parameters.Count == 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -40,15 +38,13 @@ internal sealed class AggregateModel
     /// <inheritdoc cref="OverwrittenAttribute"/>
     public bool IsOverwritten { get; }
 
-    public Edition Edition { get; }
-
     /// <summary>Whether it is stored with its private members (<see cref="PrivateMembers"/>).</summary>
     public bool IsPlainClass { get; set; }
 
     /// <inheritdoc cref="StateConventions"/>
     public StateConventions Conventions { get; set; } = StateConventions.None;
 
-    /// <summary>Whether it has members that the serializer ignores, and that are not reset after each event.</summary>
+    /// <summary>Whether it has members that the serializer ignores. They keep the values that the events gave them.</summary>
     public bool KeepsIgnoredMembers { get; set; }
 
     /// <summary>Null if its states cannot queue events.</summary>
@@ -62,9 +58,6 @@ internal sealed class AggregateModel
 
     /// <summary>Whether its methods or an upcast may read metadata, so that no event can be folded without it.</summary>
     public bool NeedsMetadata => MethodsNeedMetadata || Codec.UpcastsTakeContext;
-
-    /// <summary>Receives what a fold finds wrong with the model.</summary>
-    public Action<string>? Report { get; set; }
 
     /// <summary>The types of the keys by which commands and tags name it; several in one entry where they form a key together.</summary>
     public List<Type[]> KeyTypes { get; } = [];
@@ -93,8 +86,7 @@ internal sealed class AggregateModel
     /// <summary>The stored names of events that a feature adds to its streams and readers do not see; null for none.</summary>
     public IReadOnlySet<string>? TrailingEvents { get; set; }
 
-    /// <summary>The aggregates that can hold its timers, because a handler without the edition takes or took both under one key.
-    /// </summary>
+    /// <summary>The aggregates that can hold its timers, because a handler of an earlier release took both under one key.</summary>
     public List<AggregateModel> Twins { get; } = [];
 
     /// <summary>The default naming of the book that uses it; exact until that book is open.</summary>
@@ -187,7 +179,7 @@ internal sealed class AggregateModel
         var state = Call(methods, before, @event, context);
         if (state is not null && state != before)
             state = Form.Detach(state, isNew);
-        kept = Form.KeepFolded(state is null ? null : Stamp(state, context, isNew));
+        kept = Form.Keep(state is null ? null : Stamp(state, context, isNew));
         return true;
     }
 
@@ -206,18 +198,12 @@ internal sealed class AggregateModel
             return true;
         }
         var @event = Codec.Read(recorded);
-        var isLenient = Fold.MayHaveLostComparer && !Edition.FollowsConventions;
-        if (isLenient ? TryFoldLeniently(ref kept, @event, context) : TryFold(ref kept, @event, context, isPrivate))
-            return true;
-        if (kept is null && Codec.ChangesState(recorded.Type))
-            ReportSkip(@event.GetType(), recorded.Stream);
-        return false;
+        return Fold.MayHaveLostComparer ? TryFoldLeniently(ref kept, @event, context) : TryFold(ref kept, @event, context, isPrivate);
     }
 
     /// <summary>Gives its key and version to a state that was just read from the snapshot of another fold.</summary>
-    public object Stamped(object kept, StreamId stream, long version) => Edition.FollowsConventions
-        ? Form.Keep(Stamp(Form.OpenToFold(kept, isPrivate: true)!, new(stream, new StreamVersion(version), null!), isNew: true))!
-        : kept;
+    public object Stamped(object kept, StreamId stream, long version) =>
+        Form.Keep(Stamp(Form.OpenToFold(kept, isPrivate: true)!, new(stream, new StreamVersion(version), null!), isNew: true))!;
 
     /// <summary>Passes an event that no method takes.</summary>
     public void Skip(ref object? kept, in EventContext context, bool isPrivate)
@@ -277,16 +263,6 @@ internal sealed class AggregateModel
         id?.Set(state, Codec.Reserved.ScopeOf(context.Stream).Local(context.Stream).Value[(Category.Length + 1)..]);
         version?.Set(state, context.Version.Value);
         return state;
-    }
-
-    /// <summary>Marten would apply such an event to the result of the parameterless constructor.</summary>
-    private void ReportSkip(Type eventType, StreamId stream)
-    {
-        if (_hasReportedSkip || Edition.FollowsConventions || !Applies(eventType) || StateConventions.ParameterlessOf(StateType) is null)
-            return;
-        _hasReportedSkip = true;
-        Report?.Invoke($"'{StateType}' skips the event '{eventType.Name}' of '{stream}', because no earlier event has created the state. " +
-            $"Add a Create method for it, or set {Edition.Setting} to start from the parameterless constructor.");
     }
 
     /// <summary>A name as categories are written.</summary>

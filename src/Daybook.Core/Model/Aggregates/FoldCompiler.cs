@@ -26,7 +26,6 @@ internal static class FoldCompiler
         {
             IsPlainClass = forms.IsPlainClass,
             WrapsEvents = forms.TakesContext,
-            Conventions = forms.IsPlainClass ? new() { Id = IdProperty.Of(state) } : StateConventions.None,
         };
     }
 

@@ -62,14 +62,14 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>Whether each command is decided a second time, to find a handler that is not pure (<see cref="PurityCheck"/>).</summary>
     public bool ChecksPurity { get; set; }
 
-    /// <summary>The edition of the handler's class. Set when the handler is added to a model.</summary>
-    public Edition Edition { get; set; }
-
     /// <summary>The handler; null if it was not written as a method, or an earlier release generated its model.</summary>
     public MethodInfo? Method { get; set; }
 
     /// <summary>Run before the handler, in this order; set when the model is built.</summary>
     public Validation[] Validations { get; set; } = [];
+
+    /// <summary>Names the members that the <see cref="Validations"/> come from.</summary>
+    public string[] ValidatedBy { get; set; } = [];
 
     /// <summary>How its commands are stored and sent; set when the model is built.</summary>
     public CommandForm Form { get; set; } = null!;

@@ -107,15 +107,10 @@ internal sealed class BookModelBuilder
     {
         if (_behaviors.Exists(other => other.Type == behavior))
             throw new DaybookException(ErrorCode.InvalidArgument, $"The behaviour '{behavior}' was added twice.");
-        if (Edition.Of(behavior).RequiresBehaviorRole && new BehaviorRole(behavior).Declared is null)
+        if (new BehaviorRole(behavior).Declared is null)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The behavior '{behavior}' does not say whether it checks access. " +
                 "Mark it with [Authorizes] if a retry must not get past its failures, and otherwise with [Authorizes(false)].");
         _behaviors.Add(new InjectedClass(behavior, Services, isScoped));
-        if (new BehaviorRole(behavior).AuthorizedFormerly)
-            Warnings.Add($"Version 0.2.0 takes the behavior '{behavior}' for authorization because of its name, but this version does " +
-                "not. Mark it with [Authorizes] if a retry must not get past its failures, and otherwise with [Authorizes(false)].");
-        else if (new BehaviorRole(behavior).Guess is { } guess)
-            Warnings.AddGuess(guess);
     }
 
     /// <summary>Adds a class that prepares commands.</summary>
@@ -152,7 +147,6 @@ internal sealed class BookModelBuilder
                     : "it only looks aggregates up. Take the first one as a state parameter."));
         _handlers.Add(binding.CommandType, handler);
         var added = Guard is null ? binding : binding.GuardedBy(Guard(binding.CommandType));
-        added.Edition = Edition.Of(declarer);
         added.Method = TypeReflection.IsSupported && handler is HandlerCode code ? code.Source as MethodInfo
             : declarer is null ? null : HandlerConventions.Find(binding, declarer);
         (binding.IsQuery ? _queries : _commands).Add(binding.CommandType, added);
@@ -173,9 +167,7 @@ internal sealed class BookModelBuilder
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The aggregates '{twin.StateType}' and '{model.StateType}' have the same category '{model.Category}'; name one with " +
                 "[Aggregate].");
-        if (model.Edition.FollowsConventions)
-            model.Conventions = StateConventions.Of(model);
-        model.Report = Warnings.ReportLater;
+        model.Conventions = StateConventions.Of(model);
         _aggregates.Add(model.StateType, model);
     }
 
@@ -287,22 +279,18 @@ internal sealed class BookModelBuilder
         {
             Behaviors = [.. _behaviors],
             Queries = _queries, Warnings = Warnings,
-            Edition = Edition.OfBook([.. _commands.Select(each => ($"{_handlers[each.Key]}", each.Value.Edition))], Warnings.Add),
         };
     }
 
     private void ApplyConventions()
     {
+        List<string> findings = [];
         foreach (var aggregate in _aggregates.Values)
-        {
-            foreach (var finding in TypeReflection.IsSupported ? StateConventionCheck.Findings(aggregate) : [])
-                Warnings.AddIgnoredConvention(aggregate.Edition, finding);
-        }
+            findings.AddRange(TypeReflection.IsSupported ? StateConventionCheck.Findings(aggregate) : []);
         foreach (var command in _commands.Values.Where(command => command.Method is not null))
-        {
-            command.Validations = [];
-            new HandlerConventions(command, command.Method!, finding => Warnings.AddIgnoredConvention(command.Edition, finding)).Apply();
-        }
+            new HandlerConventions(command, command.Method!, findings.Add).Apply();
+        if (findings.Count > 0)
+            throw new DaybookException(ErrorCode.InvalidArgument, string.Join(Environment.NewLine, findings.Distinct()));
     }
 
     private IEnumerable<KeyShape> KeysOf(EventCodec codec) => _aggregates.Values.Where(aggregate => aggregate.KeyUses.Count > 0)

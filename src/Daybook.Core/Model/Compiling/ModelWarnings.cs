@@ -4,33 +4,15 @@ namespace Daybook.Core.Model;
 internal sealed class ModelWarnings
 {
     private readonly List<string> _texts = [];
-    private readonly List<Guess> _guesses = [];
     private readonly Dictionary<Type, string> _leftOut = [];
 
     /// <summary>The warnings, each a sentence or two with the remedy.</summary>
     public IReadOnlyList<string> Texts => _texts;
 
-    public IReadOnlyList<Guess> Guesses => _guesses;
-
     /// <summary>Receives what is found only while the book runs; null until it does.</summary>
     public Action<string>? Later { get; set; }
 
     public void ReportLater(string text) => Later?.Invoke(text);
-
-    /// <summary>Reports a convention of Marten or Wolverine that would have no effect.</summary>
-    /// <exception cref="DaybookException">The edition refuses it.</exception>
-    public void AddIgnoredConvention(Edition edition, string text)
-    {
-        if (edition.FollowsConventions)
-            throw new DaybookException(ErrorCode.InvalidArgument, text);
-        Add(text);
-    }
-
-    public void AddGuess(Guess guess)
-    {
-        if (!_guesses.Contains(guess))
-            _guesses.Add(guess);
-    }
 
     public void Add(string text)
     {

@@ -4,8 +4,7 @@ using System.Reflection;
 namespace Daybook.Core.Model;
 
 /// <summary>
-/// Applies the conventions of Wolverine to one handler, and finds those that would have no effect; see docs/reference/marten.md. The
-/// edition refuses the latter.
+/// Applies the conventions of Wolverine to one handler, and finds those that would have no effect; see docs/reference/marten.md.
 /// </summary>
 /// <param name="binding">The handler.</param>
 /// <param name="handler">Its method.</param>
@@ -44,6 +43,8 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
 
     public void Apply()
     {
+        binding.Validations = [];
+        binding.ValidatedBy = [];
         foreach (var method in _declarer.GetMethods(Public).Where(IsHook).OrderBy(method => method.Name, StringComparer.Ordinal))
             AddHook(method);
         CheckMarks();
@@ -62,16 +63,20 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
     {
         var validation = Validations.IsValidation(method) ? Validations.Bind(method, handler) : null;
         var name = $"{_declarer.Name}.{method.Name}";
-        if (validation is not null && binding.Edition.FollowsConventions && Validations.MayGetNull(method, handler) is { } parameter)
+        if (validation is not null && Validations.MayGetNull(method, handler) is { } parameter)
             report($"The parameter '{parameter.Name}' of {name} is not nullable, but that of {Name} is. Make it nullable too.");
-        else if (validation is not null && binding.Edition.FollowsConventions)
-            binding.Validations = [.. binding.Validations, validation];
-        else if (validation is not null && !IsCalled(method))
-            report($"{name} is never called. Call it from the handler, or set {Edition.Setting}.");
-        else if (validation is null && Concerns(method) && (binding.Edition.FollowsConventions || !IsCalled(method)))
+        else if (validation is not null)
+            Add(validation, name, isFirst: false);
+        else if (Concerns(method))
             report($"Wolverine would call {name} for {Name}, but Daybook does not. Only a synchronous, static Validate or Before is " +
                 "called, with arguments of the handler; it returns a Decision, ProblemDetails, messages or nothing. Load data with " +
                 "IPrepare, and do later work in a reaction. If the method is a helper, rename it or make it private.");
+    }
+
+    private void Add(Validation validation, string member, bool isFirst)
+    {
+        binding.Validations = isFirst ? [validation, .. binding.Validations] : [.. binding.Validations, validation];
+        binding.ValidatedBy = [.. binding.ValidatedBy, member];
     }
 
     /// <summary>False for a method that belongs to another handler of the class, or to none.</summary>
@@ -86,8 +91,6 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
             && (_declarer == binding.CommandType || binding.Aggregates.Any(each => each.StateType == _declarer));
         return !isOfValue && !isOfAnother && (binding.ReturnsEvents || binding.Aggregates.Any(each => taken.Contains(each.StateType)));
     }
-
-    private bool IsCalled(MethodInfo method) => TypeReflection.IsSupported && CodeReader.MembersOf(handler).Contains(method);
 
     private void CheckMarks()
     {
@@ -111,9 +114,9 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
         var isOnlyOne = handler.GetParameters().Count(other => other.ParameterType == parameter.ParameterType) == 1;
         string[] names = [parameter.Name!, $"{parameter.Name}Id", .. isOnlyOne ? [$"{parameter.ParameterType.Name}Id"] : (string[])[]];
         var candidates = names.Select(PropertyOf).OfType<PropertyInfo>().Select(property => property.Name).Distinct().ToArray();
-        if (candidates is [var chosen, _, ..])
+        if (candidates is [var first, _, ..])
             report($"The key of the parameter '{parameter.Name}' of {Name} could be '{string.Join("' or '", candidates)}'. " +
-                $"Choose one with [KeyedBy]. Without an edition, it is '{chosen}'.");
+                $"Choose one with [KeyedBy]. Earlier releases chose '{first}'.");
     }
 
     /// <summary>Wolverine compares the versions for a handler. Any other handler may mean something else by the name.</summary>
@@ -125,11 +128,11 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
         var first = Array.Find(handler.GetParameters(), parameter => AggregateOf(parameter) is not null);
         if (first is null || (number != typeof(int) && number != typeof(long)))
             return;
-        if (binding.Edition.FollowsConventions && AggregateOf(first)!.Conventions.Version is { } actual)
-            binding.Validations = [Validations.OfVersion(expected, first.Position - 1, actual), .. binding.Validations];
+        if (AggregateOf(first)!.Conventions.Version is { } actual)
+            Add(Validations.OfVersion(expected, first.Position - 1, actual), $"{binding.CommandType.Name}.{expected.Name}", isFirst: true);
         else if (binding.ReturnsEvents || Marks.Any())
-            report($"{binding.CommandType.Name}.Version is not compared with the version of the stream. If it should be, use the " +
-                $"edition and give {first.ParameterType.Name} a property Version. Otherwise rename it.");
+            report($"{binding.CommandType.Name}.Version is not compared with the version of the stream. If it should be, " +
+                $"give {first.ParameterType.Name} a property Version. Otherwise rename it.");
     }
 
     private AggregateModel? AggregateOf(ParameterInfo parameter) =>

@@ -11,27 +11,15 @@ internal sealed class IdProperty(StateMember member, Func<string, object?> parse
 {
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
-    /// <summary>Whether the key replaces whatever the first event leaves there. Otherwise it only fills an empty member.</summary>
-    public bool IsOverwritten { get; private init; }
-
-    /// <summary>The rule without an edition.</summary>
-    /// <returns>Null if the state has no such property with a setter, or its type cannot be made from a key.</returns>
-    public static IdProperty? Of(Type? state) => state is null ? null
-        : state.GetProperty("Id", Declared) is not { } id ? Of(state.BaseType)
-        : id is { CanRead: true, CanWrite: true } && (ParserOf(id.PropertyType) ?? WrapperOf(id.PropertyType)) is { } parser
-            ? new(StateMember.Of(id), parser)
-            : null;
-
-    /// <summary>The rule of the edition.</summary>
     /// <returns>Null if the state has no such public member, or its type cannot be made from a key.</returns>
-    public static IdProperty? Overwritten(Type state) =>
+    public static IdProperty? Of(Type state) =>
         StateMember.AllOf(state).FirstOrDefault(each => each.IsPublic && each.IsNamed("Id")) is { } id
         && (ParserOf(id.Type) ?? WrapperOf(id.Type)) is { } parser
-            ? new(id, parser) { IsOverwritten = true }
+            ? new(id, parser)
             : null;
 
     /// <summary>Whether a state needs its key after an event. An <c>Apply</c> may return a new object without it.</summary>
-    public bool IsDue(object state, bool isNew) => isNew ? IsOverwritten || IsEmpty(state) : IsOverwritten && IsEmpty(state);
+    public bool IsDue(object state, bool isNew) => isNew || IsEmpty(state);
 
     /// <summary>Leaves the state as it is if the key is of another type.</summary>
     public void Set(object state, string key)
@@ -41,7 +29,7 @@ internal sealed class IdProperty(StateMember member, Func<string, object?> parse
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "The default value of a struct needs no constructor.")]
-    public bool IsEmpty(object state) => member.Get(state) is var id
+    private bool IsEmpty(object state) => member.Get(state) is var id
         && (id is null or "" || (id is ValueType && id.Equals(RuntimeHelpers.GetUninitializedObject(id.GetType()))));
 
     private static Func<string, object?>? ParserOf(Type declared) => (Nullable.GetUnderlyingType(declared) ?? declared) switch

@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace Daybook.Core.Model;
 
-/// <summary>Finds the conventions of Marten that a state uses and that would have no effect. The edition refuses them.</summary>
+/// <summary>Finds the conventions of Marten that a state uses and that would have no effect.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class StateConventionCheck
@@ -24,7 +24,6 @@ internal static class StateConventionCheck
             .. state.GetConstructors(All & ~BindingFlags.Static).Select(each => OfConstructor(aggregate, each)).OfType<string>(),
             .. OfEvolve(state),
             .. OfMarks(state),
-            .. aggregate.Edition.FollowsConventions ? [] : OfEdition(aggregate),
         ];
     }
 
@@ -48,29 +47,4 @@ internal static class StateConventionCheck
         where !member.IsNamed("Id") && ForeignMarks.Has(member.Declaration, "Identity", "AggregateIdentity", "NaturalKey")
         select $"Marten's attribute on {state.Name}.{member.Declaration.Name} has no effect. Remove it, and set the member from an " +
             "event or from EventContext.Stream.";
-
-    /// <summary>The conventions that only the edition follows.</summary>
-    private static IEnumerable<string> OfEdition(AggregateModel aggregate)
-    {
-        var state = aggregate.StateType;
-        const string Remedy = $"Set {Edition.Setting}";
-        if (DeletionRules.MethodsOf(state) is not [])
-            yield return $"{state.Name}.ShouldDelete is never called. {Remedy}, or set a property in Apply and check it in the handlers.";
-        if (VersionMember.Of(state) is { } version)
-            yield return $"{state.Name}.{version.Name} is not set to the version of the stream. {Remedy} if it should be.";
-        if (IdProperty.Overwritten(state) is { } id && NewState(state) is { } made && !id.IsEmpty(made))
-            yield return $"{state.Name}.Id keeps its initial value, and is not set to the aggregate's key. {Remedy}, or remove that value.";
-    }
-
-    private static object? NewState(Type state)
-    {
-        try
-        {
-            return StateConventions.ParameterlessOf(state)?.Invoke(null);
-        }
-        catch (TargetInvocationException)
-        {
-            return null;
-        }
-    }
 }

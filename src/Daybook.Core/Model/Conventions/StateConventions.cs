@@ -23,16 +23,15 @@ internal sealed record StateConventions
     /// <summary>Makes the state for a stored event that has only an <c>Apply</c>; null if such an event is skipped.</summary>
     public ConstructorInfo? Fallback { get; init; }
 
-    /// <summary>The rules of the edition, which are part of the fold's id; empty for none.</summary>
+    /// <summary>Names the conventions, which are part of the fold's id; empty for none.</summary>
     public string Rules => string.Concat(
-        Id is { IsOverwritten: true } ? "id " : "", Version is null ? "" : $"version {Version.Name} ",
+        Id is null ? "" : "id ", Version is null ? "" : $"version {Version.Name} ",
         Deletions is null ? "" : "delete ", Fallback is null ? "" : "fallback ");
 
-    /// <summary>The conventions of a state in the edition.</summary>
     /// <exception cref="DaybookException">A <c>ShouldDelete</c> method cannot be called.</exception>
     public static StateConventions Of(AggregateModel aggregate) => new()
     {
-        Id = IdProperty.Overwritten(aggregate.StateType),
+        Id = IdProperty.Of(aggregate.StateType),
         Version = VersionMember.Of(aggregate.StateType),
         Deletions = DeletionRules.Compile(aggregate.StateType),
         Fallback = aggregate.Parameters.All(aggregate.Creates) ? null : ParameterlessOf(aggregate.StateType),

@@ -17,23 +17,20 @@ internal sealed class CopiedStateForm : StateForm
     private readonly StateCopier _copier;
     private readonly StateComparison _comparison;
     private readonly StaticRestorer? _statics;
-    private readonly IgnoredMembers? _ignored;
     private readonly bool _alwaysReadsBack;
     private readonly Action<string> _report;
     private int _isReported;
 
     /// <param name="type">The state type.</param>
     /// <param name="serializer">Writes and reads its stored form.</param>
-    /// <param name="ignored">The members to reset after each event; null for none.</param>
     /// <param name="report">Is told once why a state was not stored.</param>
-    public CopiedStateForm(Type type, IEventSerializer serializer, IgnoredMembers? ignored, Action<string> report)
+    public CopiedStateForm(Type type, IEventSerializer serializer, Action<string> report)
         : base(type, serializer)
     {
-        var parts = DeclaredParts.Of(type, field => ignored?.IsIgnored(field) == true);
+        var parts = DeclaredParts.Of(type);
         _copier = new(type);
-        _comparison = new(type, field => ignored?.IsReset(field) == true);
+        _comparison = new(type, static _ => false);
         _statics = StaticRestorer.Of(type, parts);
-        _ignored = ignored;
         _alwaysReadsBack = (serializer as JsonEventSerializer)?.Options.ContractOf(type) is { } contract && HasOnlyPlainValues(contract);
         _report = report;
         HasSuspectSnapshots = _statics is not null || parts.Exists(part => CodeOrigin.DefinitionOf(part) == typeof(ICollection<>));
@@ -42,7 +39,7 @@ internal sealed class CopiedStateForm : StateForm
     public override bool HasSuspectSnapshots { get; }
 
     /// <summary>Whether a type that survives JSON needs this form all the same, because references to its parts can be compared.</summary>
-    public static bool HasIdentities(Type state) => DeclaredParts.Of(state, static _ => false).Exists(DeclaredParts.ComparesByReference)
+    public static bool HasIdentities(Type state) => DeclaredParts.Of(state).Exists(DeclaredParts.ComparesByReference)
         || (DeclaredParts.ComparesByReference(state) && StaticInstances.Of(state, state) is not null);
 
     public override object? Keep(object? state) => state is null || !IsMutable(state) ? state : new Kept(state);
@@ -55,9 +52,6 @@ internal sealed class CopiedStateForm : StateForm
         isNew || _copier.PlanOf(state.GetType()).Statics?.Contains(state) == true ? _copier.Copy(state) : state;
 
     public override object ToChange(object state) => IsMutable(state) ? state : ShallowCopy.Of(state);
-
-    public override object? KeepFolded(object? state) =>
-        Keep(state is null || _ignored is null ? state : _ignored.Reset(ToChange(state), _copier));
 
     public override object ReadKept(ReadOnlyMemory<byte> bytes, bool isVerified = true) => Keep(Restore(bytes.Span, isVerified))!;
 

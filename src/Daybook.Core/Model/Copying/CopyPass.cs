@@ -27,11 +27,6 @@ internal sealed class CopyPass : IDisposable
         return pass;
     }
 
-    /// <summary>Leaves an object, and what only it refers to, out of the copy.</summary>
-    public void Share(object value) => _copies[value] = value;
-
-    public bool HasCopied(object value) => _copies.TryGetValue(value, out var copy) && copy != value;
-
     public object Run(object root, CopyPlan plan)
     {
         var result = plan.IsShared ? root : CopyOf(root, plan);
@@ -41,7 +36,6 @@ internal sealed class CopyPass : IDisposable
         {
             var (original, copy, its) = _work[i];
             its.Hashed?.Rehash(original, copy);
-            _copier!.Finish?.Invoke(copy);
         }
         return result;
     }
@@ -80,7 +74,7 @@ internal sealed class CopyPass : IDisposable
             return copy;
         copy = value is Delegate bound ? Rebind(bound) : ShallowCopy.Of(value);
         _copies[value] = copy;
-        if (!plan.IsFlat || _copier!.Finish is not null)
+        if (!plan.IsFlat)
             _work.Add((value, copy, plan));
         return copy;
     }
@@ -116,7 +110,6 @@ internal sealed class CopyPass : IDisposable
         if (box is null)
             return null;
         CopyParts(box, _copier!.PlanOf(box.GetType()));
-        _copier.Finish?.Invoke(box);
         return box;
     }
 

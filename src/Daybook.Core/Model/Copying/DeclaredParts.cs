@@ -11,14 +11,12 @@ internal static class DeclaredParts
 {
     /// <summary>The types of a state's fields, of their elements and so on. The state itself is among them only if it is recursive.
     /// </summary>
-    /// <param name="state">The state type.</param>
-    /// <param name="isSkipped">Selects fields that are not followed.</param>
-    public static List<Type> Of(Type state, Func<FieldInfo, bool> isSkipped)
+    public static List<Type> Of(Type state)
     {
         var seen = new VisitedMembers();
-        List<Type> parts = [.. PartsOf(state, isSkipped).Where(seen.Add)];
+        List<Type> parts = [.. PartsOf(state).Where(seen.Add)];
         for (var i = 0; i < parts.Count; i++)
-            parts.AddRange([.. PartsOf(parts[i], isSkipped).Where(seen.Add)]);
+            parts.AddRange([.. PartsOf(parts[i]).Where(seen.Add)]);
         return parts;
     }
 
@@ -26,12 +24,12 @@ internal static class DeclaredParts
     public static bool ComparesByReference(Type type) => type is { IsClass: true, IsArray: false } && !KnownTypes.IsOfFramework(type)
         && !StoredMembers.Hierarchy(type).Any(each => each.GetMember("op_Equality", BindingFlags.Public | BindingFlags.Static) is not []);
 
-    private static IEnumerable<Type> PartsOf(Type type, Func<FieldInfo, bool> isSkipped) => type.GetElementType() is { } element
+    private static IEnumerable<Type> PartsOf(Type type) => type.GetElementType() is { } element
         ? [element]
         :
         [
             .. StoredMembers.Hierarchy(type).Where(KnownTypes.IsOfFramework).SelectMany(each => each.GenericTypeArguments),
-            .. PrivateMembers.FieldsOf(type).Where(field => !isSkipped(field)).Select(field => field.FieldType),
+            .. PrivateMembers.FieldsOf(type).Select(field => field.FieldType),
             .. type.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false).Select(mark => mark.DerivedType),
         ];
 }

@@ -20,9 +20,6 @@ internal sealed class StateCopier(Type state, Func<Type, bool>? mustVisit = null
     /// <summary>Returns the object to use in place of a part, or null to copy that part.</summary>
     public Func<object, object?>? Replace { get; init; }
 
-    /// <summary>Receives each copied object once its parts have been copied.</summary>
-    public Action<object>? Finish { get; init; }
-
     public CopyPlan PlanOf(Type type) => type == state ? _root ??= NewPlan(type)
         : _plans.TryGetValue(type, out var known) ? known
         : _plans.GetOrAdd(type, NewPlan(type));
@@ -33,19 +30,10 @@ internal sealed class StateCopier(Type state, Func<Type, bool>? mustVisit = null
         var plan = PlanOf(value.GetType());
         if (plan.IsShared)
             return value;
-        if (plan.IsFlat && Finish is null)
+        if (plan.IsFlat)
             return ShallowCopy.Of(value);
         using var pass = CopyPass.Begin(this);
         return pass.Run(value, plan);
-    }
-
-    /// <summary>Whether a value refers to one of some mutable objects, other than through its owner.</summary>
-    public bool Reaches(object value, IEnumerable<object> parts, object owner)
-    {
-        using var pass = CopyPass.Begin(this);
-        pass.Share(owner);
-        pass.Run(value, PlanOf(value.GetType()));
-        return parts.Any(pass.HasCopied);
     }
 
     private CopyPlan NewPlan(Type type) => new(type, _immutable, state);

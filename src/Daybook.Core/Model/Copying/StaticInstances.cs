@@ -26,8 +26,7 @@ internal sealed class StaticInstances(Type type, FieldInfo[] sources)
     public IEnumerable<object> All => sources.SelectMany(ValuesOf).Where(value => value.GetType() == type);
 
     /// <returns>Null if no static field can hold an object of the type.</returns>
-    public static StaticInstances? Of(Type type, Type state) =>
-        SourcesOf(type, state) is [_, ..] sources && !StaticTemplates.IsTemplate(type, sources, state) ? new(type, sources) : null;
+    public static StaticInstances? Of(Type type, Type state) => SourcesOf(type, state) is [_, ..] sources ? new(type, sources) : null;
 
     /// <summary>The static fields that can hold an object of a type.</summary>
     public static FieldInfo[] SourcesOf(Type type, Type state)

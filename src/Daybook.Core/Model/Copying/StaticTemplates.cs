@@ -7,8 +7,7 @@ using System.Runtime.CompilerServices;
 namespace Daybook.Core.Model;
 
 /// <summary>
-/// Finds a static default, such as <c>Limits.Default</c>, that a state starts from and then changes. 0.5.0 gave each state a copy of it.
-/// Without the edition that stays so, because sharing it would let one aggregate change all others.
+/// Finds a static default, such as <c>Limits.Default</c>, that a state starts from and then changes. One aggregate would change all others.
 /// </summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
@@ -21,21 +20,21 @@ internal static class StaticTemplates
     private static readonly ConditionalWeakTable<Type, ConcurrentDictionary<Type, bool>> s_changed = [];
 
     /// <summary>Whether a class has one static instance, and a method of the state may change an object of that class.</summary>
-    public static bool IsTemplate(Type type, FieldInfo[] sources, Type state)
+    private static bool IsTemplate(Type type, FieldInfo[] sources, Type state)
     {
         var isSingle = sources is [var only] && only.FieldType == type;
-        if (!isSingle || type == state || Edition.Of(state).SharesStaticDefaults || KnownTypes.IsOfFramework(type))
+        if (!isSingle || type == state || KnownTypes.IsOfFramework(type))
             return false;
         return s_changed.GetOrCreateValue(state).GetOrAdd(type, MayBeChangedBy, state);
     }
 
     /// <summary>A warning for each template among the parts of a state.</summary>
     public static IEnumerable<string> Findings(Type state) =>
-        from part in DeclaredParts.Of(state, static _ => false)
+        from part in DeclaredParts.Of(state)
         let sources = StaticInstances.SourcesOf(part, state)
         where IsTemplate(part, sources, state)
-        select $"'{state}' may change {sources[0].DeclaringType!.Name}.{StoredMembers.NameOf(sources[0])}, so it gets a copy, which is " +
-            $"not the same object. The edition shares that instance. Start from a new {part.Name}, or make that class immutable.";
+        select $"'{state}' may change {sources[0].DeclaringType!.Name}.{StoredMembers.NameOf(sources[0])}, which all aggregates " +
+            $"share. Start from a new {part.Name}, or make that class immutable.";
 
     private static bool MayBeChangedBy(Type type, Type state)
     {

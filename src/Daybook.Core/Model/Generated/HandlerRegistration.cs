@@ -23,7 +23,7 @@ public sealed class HandlerRegistration<TCommand>
 
     internal Type? Declarer { get; private set; }
 
-    /// <summary>Names the handler's class, whose <see cref="DaybookEditionAttribute">edition</see> the handler follows.</summary>
+    /// <summary>Names the handler's class, whose <c>Validate</c> and <c>Before</c> methods run first.</summary>
     public HandlerRegistration<TCommand> DeclaredIn([DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicMethods)] Type type)
     {
         ArgumentNullException.ThrowIfNull(type);

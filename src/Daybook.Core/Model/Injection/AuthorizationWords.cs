@@ -2,31 +2,17 @@ using System.Text.RegularExpressions;
 
 namespace Daybook.Core.Model;
 
-/// <summary>Guesses authorization from names, for code that declares nothing (docs/design/command-ids.md#recorded-outcomes). Case and
-/// punctuation are ignored.</summary>
+/// <summary>Recognizes authorization in the names of exceptions, and of MediatR behaviors, which may come from a library and so cannot be
+/// marked (docs/design/command-ids.md#recorded-outcomes). Case and punctuation are ignored.</summary>
 internal static partial class AuthorizationWords
 {
     private const int LongestPhrase = 3;
-
-    /// <summary>Releases up to 0.2.0 find these anywhere in a name, even across words.</summary>
-    private static readonly string[] s_fragments =
-    [
-        "auth", "forbid", "access", "denied", "permi", "notallowed", "privilege", "role", "admin", "security", "credential", "signedin",
-        "loggedin", "login", "anonymous", "revoked", "owner", "notyour", "nouser", "wronguser", "otheruser", "unknownuser",
-    ];
 
     /// <summary>Whether a name plainly says that access is denied.</summary>
     public static bool Deny(string? name) => PhrasesOf(name).Any(Denial().IsMatch);
 
     /// <summary>Whether a name suggests authorization.</summary>
     public static bool Suggest(string? name) => PhrasesOf(name).Any(phrase => Denial().IsMatch(phrase) || Hint().IsMatch(phrase));
-
-    /// <summary>Whether releases up to 0.2.0 take a name for authorization, although none of its words suggests that.</summary>
-    public static bool SuggestedFormerly(string? name)
-    {
-        var letters = string.Concat((name ?? "").Where(char.IsLetter));
-        return Array.Exists(s_fragments, fragment => letters.Contains(fragment, StringComparison.OrdinalIgnoreCase)) && !Suggest(name);
-    }
 
     /// <summary>Each word, and each run of a few words, in lower case and without separators.</summary>
     private static IEnumerable<string> PhrasesOf(string? name)

@@ -55,9 +55,6 @@ internal class StateForm(Type type, IEventSerializer? serializer)
     /// <summary>A state in a fold whose own members may be set.</summary>
     public virtual object ToChange(object state) => ShallowCopy.Of(state);
 
-    /// <summary>Keeps the state after an event.</summary>
-    public virtual object? KeepFolded(object? state) => Keep(state);
-
     /// <summary>Writes a kept state so that it can be read in place of its events.</summary>
     /// <exception cref="DaybookException">It cannot be written, or does not read back as an equal state.</exception>
     public virtual void Write(object kept, IBufferWriter<byte> destination) => WriteUnchecked(kept, destination);

@@ -68,10 +68,8 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
             return new SerializedStateForm(type, own, isPlainClass) { WhyUnstored = why };
         foreach (var finding in StaticTemplates.Findings(type))
             warnings.Add(finding);
-        return new CopiedStateForm(type, own, why is null ? ResetMembersOf(aggregate, own) : null, warnings.ReportLater)
-        {
-            WhyUnstored = why,
-        };
+        aggregate.KeepsIgnoredMembers = why is null && HasIgnoredMembers(type, own);
+        return new CopiedStateForm(type, own, warnings.ReportLater) { WhyUnstored = why };
     }
 
     /// <summary>Refuses a type that loses something.</summary>
@@ -100,21 +98,10 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    private IgnoredMembers? ResetMembersOf(AggregateModel aggregate, IEventSerializer own)
+    private static bool HasIgnoredMembers(Type state, IEventSerializer own)
     {
-        var type = aggregate.StateType;
-        var contracts = own as JsonEventSerializer ?? new JsonEventSerializer().WithPrivateMembers;
-        Func<FieldInfo, bool> isIgnored = contracts == own ? StoredMembers.IsLeftOutOnPurpose : ValueComparison.IsLeftOut;
-        if (IgnoredMembers.Of(type, contracts.Options, isIgnored) is not { } ignored)
-            return null;
-        if (aggregate.Edition.KeepsIgnoredMembers)
-        {
-            aggregate.KeepsIgnoredMembers = true;
-            return null;
-        }
-        warnings.Add($"The serializer ignores {string.Join(" and ", ignored.Names)}, so Daybook resets that in '{type}' after each " +
-            $"event. If Apply must keep a value there, remove the attribute, or set {Edition.Setting}.");
-        return ignored;
+        Func<FieldInfo, bool> isIgnored = own is JsonEventSerializer ? StoredMembers.IsLeftOutOnPurpose : ValueComparison.IsLeftOut;
+        return DeclaredParts.Of(state).Prepend(state).SelectMany(PrivateMembers.FieldsOf).Any(isIgnored);
     }
 
     /// <summary>The errors of JSON suggest how to store such a queue, which is rarely wanted.</summary>

@@ -74,10 +74,10 @@ internal sealed class DecisionPlan
         var mayShareTimers = MayShareTimers(request);
         if (lookup is null && targets.Length == 1 && !mayShareTimers && targets[0].Model.Router?.Concerns(_emissions) != true)
             MakeOne(targets[0], states[0], request.Binding);
-        else if (Route(request, targets, states, lookup) is var routed && Missing.Count == 0
+        else if (Route(request, targets, lookup) is var routed && Missing.Count == 0
             && TryResolveTimers(request, routed!, targets, states, mayShareTimers))
             MakeAll(routed!, targets, states);
-        else if (guesses && decision is not null && routed is not null && !mayShareTimers && _routing.TimerKeys.Count == 0)
+        else if (guesses && decision is not null && routed is not null && !mayShareTimers)
             Guess(routed, targets, states);
         if (_isConstrained && Missing.Count == 0 && ApplyConstraints(targets, states) is { } rejection)
             return Verdict.Rejected(rejection);
@@ -113,22 +113,21 @@ internal sealed class DecisionPlan
     private bool TryResolveTimers(
         WriteRequest request, List<RoutedEvent> routed, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, bool mayShare)
     {
-        if (_pending is null || (!mayShare && _routing.TimerKeys.Count == 0))
+        if (!mayShare)
             return true;
-        _timers = new(_pending, request, targets.ToArray(), states.ToArray());
-        _timers.Resolve(routed, _routing.TimerKeys, Missing);
+        _timers = new(_pending!, request, targets.ToArray(), states.ToArray());
+        _timers.Resolve(routed, Missing);
         return Missing.Count == 0;
     }
 
     /// <returns>Null if the decision rests on a guess, and cannot be carried out.</returns>
-    private List<RoutedEvent>? Route(
-        WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, AggregateLookup? lookup)
+    private List<RoutedEvent>? Route(WriteRequest request, ReadOnlySpan<Target> targets, AggregateLookup? lookup)
     {
         if (lookup is not null)
             Missing.AddRange(lookup.Missing);
         try
         {
-            var routed = _routing.Route(_emissions, targets, states, targets[..request.Named], request.Binding, lookup);
+            var routed = _routing.Route(_emissions, targets, targets[..request.Named], request.Binding, lookup);
             if (lookup is not { IsVoid: true } || Missing.Count <= lookup.Limit)
                 return routed;
         }

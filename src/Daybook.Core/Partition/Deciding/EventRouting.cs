@@ -18,22 +18,17 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     /// <summary>The events of the last decision.</summary>
     public IReadOnlyList<RoutedEvent> Routed => _routed;
 
-    /// <summary>The ambiguous keys of its timers, by <see cref="RoutedEvent.Order"/>.</summary>
-    public Dictionary<int, TimerKey> TimerKeys { get; } = [];
-
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
     {
         _owners.Clear();
         _routed.Clear();
-        TimerKeys.Clear();
         _emitted = 0;
     }
 
     /// <summary>Hands each event to its aggregates.</summary>
     /// <param name="emissions">The events.</param>
     /// <param name="targets">The aggregates that are locked.</param>
-    /// <param name="states">Their states.</param>
     /// <param name="named">Those that the command names; they come first.</param>
     /// <param name="binding">The handler; null for an append, whose events have no keys.</param>
     /// <param name="lookup">Names the aggregates that the handler can look up; null if it has no lookups.</param>
@@ -41,8 +36,7 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     /// <exception cref="DaybookException">An event belongs to no aggregate, its key or a tag names none, or its key is
     /// ambiguous.</exception>
     public List<RoutedEvent> Route(
-        List<Emission> emissions, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, ReadOnlySpan<Target> named,
-        CommandBinding? binding, AggregateLookup? lookup)
+        List<Emission> emissions, ReadOnlySpan<Target> targets, ReadOnlySpan<Target> named, CommandBinding? binding, AggregateLookup? lookup)
     {
         var (index, router) = (named.Length > TargetIndex.Few ? _index.Of(named) : null, targets[0].Model.Router);
         foreach (var emission in emissions)
@@ -50,7 +44,7 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
             var computed = lookup is null ? null : KeySelection.Computed(emission, binding!, lookup);
             var selected = emission.Key is null || computed is not null ? null : _keys.Select(emission, named, index, binding!);
             if (selected is not null && _keys.TimerCandidates is { } candidates)
-                selected = [PlaceTimer(emission, candidates, selected, named, states, binding!)];
+                RequireOneHolder(emission, candidates, selected, named, binding!);
             var emittedFor = selected is [var only] ? only : named.Length == 1 ? 0 : -1;
             var own = computed ?? (emittedFor < 0 ? null : named[emittedFor]);
             _owners.Clear();
@@ -71,27 +65,16 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
         return _routed;
     }
 
-    /// <summary>A timer goes to the previous event's aggregate, as in 0.5.0, or else to the first that exists, as in 0.4.0.</summary>
-    private int PlaceTimer(in Emission emission, int[] candidates, List<int> selected, ReadOnlySpan<Target> named,
-        ReadOnlySpan<StreamState> states, CommandBinding binding)
+    /// <summary>A timer that follows an event must not begin to fail on the day when two unrelated keys happen to be equal. So it is
+    /// ambiguous only if the handler always names both aggregates by one key.</summary>
+    private static void RequireOneHolder(
+        in Emission emission, int[] candidates, List<int> selected, ReadOnlySpan<Target> named, CommandBinding binding)
     {
-        if (binding.Edition.RefusesAmbiguousTimers)
+        foreach (var other in candidates)
         {
-            // A chained timer must not begin to fail on the day when two unrelated keys happen to be equal.
-            foreach (var other in candidates)
-            {
-                if (selected.Count > 1 || binding.AreTwins(named[selected[0]].Model, named[other].Model))
-                    throw KeySelection.Ambiguous(emission, [.. candidates], named.ToArray());
-            }
-            return selected[0];
+            if (selected.Count > 1 || binding.AreTwins(named[selected[0]].Model, named[other].Model))
+                throw KeySelection.Ambiguous(emission, [.. candidates], named.ToArray());
         }
-        TimerKeys[_emitted] = new(candidates, IsChained: selected.Count == 1);
-        foreach (var index in selected.Order())
-        {
-            if (states[index].State is not null || _routed.Exists(each => each.Target == index))
-                return index;
-        }
-        return selected[0];
     }
 
     private void AddToOwners(object @event, ReadOnlySpan<Target> targets)

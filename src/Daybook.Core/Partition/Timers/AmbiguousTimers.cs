@@ -4,8 +4,8 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// Lets one decision cancel or replace a timer that another candidate of an ambiguous key holds, by adding an ordinary cancellation to
-/// that aggregate. The rules are in docs/reference/edition.md, and the reasons in docs/design/timers.md.
+/// Earlier releases stored a timer whose key could mean two aggregates in either of them. This lets a decision cancel or replace such a
+/// timer through the other one, by adding an ordinary cancellation to its holder. See docs/design/timers.md.
 /// </summary>
 /// <param name="pending">Reads the timers.</param>
 /// <param name="request">The command.</param>
@@ -25,19 +25,16 @@ internal sealed class AmbiguousTimers(IPendingTimers pending, WriteRequest reque
     public static string? NameOf(object @event) => (@event as ScheduledCommand)?.Name ?? (@event as CancelledCommand)?.Name;
 
     /// <param name="routed">The events of the decision; receives the cancellations.</param>
-    /// <param name="keys">The ambiguous keys, by <see cref="RoutedEvent.Order"/>.</param>
     /// <param name="missing">Is empty, and receives the aggregates that must be locked first.</param>
     /// <exception cref="LoadNeededException">Timers must be read first.</exception>
-    public void Resolve(List<RoutedEvent> routed, Dictionary<int, TimerKey> keys, List<Target> missing)
+    public void Resolve(List<RoutedEvent> routed, List<Target> missing)
     {
         foreach (var each in routed)
         {
             if (NameOf(each.Event) is not { } name)
                 continue;
             _decided[(each.Target, name)] = each.Event;
-            var key = keys.GetValueOrDefault(each.Order);
-            LinkCandidates(each, name, key);
-            LinkTwins(each, name, key, missing);
+            LinkTwins(each, name, missing);
         }
         if (missing.Count > 0)
             return;
@@ -47,20 +44,12 @@ internal sealed class AmbiguousTimers(IPendingTimers pending, WriteRequest reque
         routed.Sort();
     }
 
-    private void LinkCandidates(RoutedEvent timer, string name, TimerKey? key)
+    private void LinkTwins(RoutedEvent timer, string name, List<Target> missing)
     {
-        foreach (var other in key?.Candidates.Where(candidate => candidate != timer.Target) ?? [])
-        {
-            // If keys are equal by coincidence and all releases choose the same aggregate, the other's own timers are not meant.
-            var reachesAny = !key!.IsChained || timer.Target != key.Candidates[0]
-                || request.Binding!.AreTwins(targets[timer.Target].Model, targets[other].Model);
-            _links.Add(new(timer, name, other, IsCandidate: true, reachesAny));
-        }
-    }
-
-    private void LinkTwins(RoutedEvent timer, string name, TimerKey? key, List<Target> missing)
-    {
-        foreach (var model in targets[timer.Target].Model.Twins)
+        var holder = targets[timer.Target].Model;
+        if (timer.Event is ScheduledCommand && holder.Twins.Count > 0)
+            request.TimerCandidates = CandidatesHeader.Add(request.TimerCandidates, holder, holder, name);
+        foreach (var model in holder.Twins)
         {
             if (TwinOf(targets[timer.Target], model) is not { } twin)
                 continue;
@@ -69,8 +58,8 @@ internal sealed class AmbiguousTimers(IPendingTimers pending, WriteRequest reque
                 Twins.Add(twin.Stream);
             if (other < 0 && Target.IndexOf(twin.Stream, CollectionsMarshal.AsSpan(missing)) < 0)
                 missing.Add(twin);
-            if (other >= 0 && key?.Candidates.Contains(other) != true)
-                _links.Add(new(timer, name, other, IsCandidate: false, ReachesAny: false));
+            if (other >= 0)
+                _links.Add(new(timer, name, other, TakesBoth: request.Binding!.AreTwins(holder, model)));
         }
     }
 
@@ -106,7 +95,8 @@ internal sealed class AmbiguousTimers(IPendingTimers pending, WriteRequest reque
         var other = targets[link.Other];
         var isDecided = _decided.TryGetValue((link.Other, link.Name), out var decided);
         var found = isDecided ? default : loaded.Of(other.Stream, link.Name);
-        var isReached = link.ReachesAny || CandidatesHeader.Has(found.Candidates, other.Model, addressed.Model, link.Name);
+        var isReached = CandidatesHeader.Has(found.Candidates, other.Model, addressed.Model, link.Name)
+            || (link.TakesBoth && IsUnmarked(found, other.Model, link.Name));
         var isHeld = found.Command is not null || decided is ScheduledCommand;
         if (!isDecided && MayHaveMoved(link, loaded))
         {
@@ -123,8 +113,7 @@ internal sealed class AmbiguousTimers(IPendingTimers pending, WriteRequest reque
         }
 
         // A replacement stays within reach of the aggregate that held the timer.
-        var isShared = !isHeld && (link.IsCandidate || isReached);
-        if (isShared && link.Timer.Event is ScheduledCommand)
+        if (!isHeld && isReached && link.Timer.Event is ScheduledCommand)
             request.TimerCandidates = CandidatesHeader.Add(request.TimerCandidates, addressed.Model, other.Model, link.Name);
     }
 
@@ -148,9 +137,13 @@ internal sealed class AmbiguousTimers(IPendingTimers pending, WriteRequest reque
             return false;
         var namesOther = CandidatesHeader.Has(own.Candidates, addressed.Model, other.Model, link.Name);
         return found.Command is null
-            ? namesOther || link.ReachesAny
+            ? namesOther || (link.TakesBoth && IsUnmarked(own, addressed.Model, link.Name))
             : namesOther && CandidatesHeader.Has(found.Candidates, other.Model, addressed.Model, link.Name);
     }
+
+    /// <summary>Whether an earlier release has set the timer without recording if its key was ambiguous.</summary>
+    private static bool IsUnmarked(FoundTimer timer, AggregateModel holder, string name) =>
+        timer.Command is not null && !CandidatesHeader.Has(timer.Candidates, holder, holder, name);
 
     /// <summary>A program of 0.5.0 can give each aggregate its own timer under one name, and must lose neither.</summary>
     private static bool SendsAnother(object @event, FoundTimer found) =>
@@ -160,12 +153,6 @@ internal sealed class AmbiguousTimers(IPendingTimers pending, WriteRequest reque
     /// <param name="Timer">The event.</param>
     /// <param name="Name">The name of its timer.</param>
     /// <param name="Other">The index of the aggregate.</param>
-    /// <param name="IsCandidate">Whether the event's own key can mean that aggregate.</param>
-    /// <param name="ReachesAny">Whether the event also means a timer without a <see cref="CandidatesHeader"/>.</param>
-    private readonly record struct Link(RoutedEvent Timer, string Name, int Other, bool IsCandidate, bool ReachesAny);
+    /// <param name="TakesBoth">Whether the handler names both by one key, as the one that set an unmarked timer may have done.</param>
+    private readonly record struct Link(RoutedEvent Timer, string Name, int Other, bool TakesBoth);
 }
-
-/// <summary>The key of a timer that can mean aggregates of several types.</summary>
-/// <param name="Candidates">Their indexes, in the order of the handler's parameters.</param>
-/// <param name="IsChained">Whether the previous event has selected one of them.</param>
-internal sealed record TimerKey(int[] Candidates, bool IsChained);

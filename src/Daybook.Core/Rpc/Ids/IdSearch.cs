@@ -9,7 +9,7 @@ namespace Daybook.Core.Rpc;
 /// <param name="directory">The ids of this process.</param>
 /// <param name="peers">Asks single partitions.</param>
 /// <param name="cluster">Surveys the other processes; null for a book with one owner.</param>
-/// <param name="services">The scheduler, the clock and the model.</param>
+/// <param name="services">The scheduler and the clock.</param>
 internal sealed class IdSearch(IdDirectory directory, IIdPeers peers, ClusterSurvey? cluster, PartitionServices services)
 {
     private static readonly Backoff s_contention = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2));
@@ -27,8 +27,7 @@ internal sealed class IdSearch(IdDirectory directory, IIdPeers peers, ClusterSur
         {
             if (await ClaimAsync(clearance).ConfigureAwait(false) is { } found)
                 return found;
-            var hasOlderPlugin = !services.Models.Now.Edition.ClaimsIds;
-            if (!hasOlderPlugin && await period.CoversAsync(clearance.Cause).ConfigureAwait(false))
+            if (await period.CoversAsync(clearance.Cause).ConfigureAwait(false))
                 return null;
         }
         var hits = cluster is null ? SurveyHere(query) : await cluster.AskAsync(query).ConfigureAwait(false);

@@ -1,7 +1,6 @@
 namespace Daybook.Core.Tests.Projections.States;
 
 /// <summary>The aggregates whose states the tests query.</summary>
-[DaybookEdition(1)]
 public static class Theater
 {
     [EventType("theater.offered.v0")]

@@ -119,6 +119,6 @@ public sealed class AtomicProjectionTests
         public TicketEvents? Apply(string key, TicketEvents? document, ProjectedEvent projected) => new((document?.Count ?? 0) + 1);
     }
 
-    [Projection(Trial.Name)]
+    [Projection(Trial.Name, Order = ProjectionOrder.ByPartition)]
     public sealed class OrdinaryTrial : Trial;
 }

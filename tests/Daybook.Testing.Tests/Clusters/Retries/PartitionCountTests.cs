@@ -14,17 +14,13 @@ public sealed class PartitionCountTests
     public void J5_outcomes_and_states_match_the_model_under_faults(int partitions, bool isSpread, CommandIdScope scope) =>
         Assert.All(Failures(partitions, isSpread, scope).Take(1), Assert.Fail);
 
-    [Fact]
-    public void J5_the_same_holds_for_ids_that_are_claimed_at_their_homes() =>
-        Assert.All(Failures(8, isSpread: true, CommandIdScope.Book, typeof(TradeInEdition)).Take(1), Assert.Fail);
-
     [Theory, InlineData(false), InlineData(true)]
     public void J5_check_finds_ids_that_only_one_partition_remembers(bool isSpread) =>
         Assert.Contains("trade: ", Failures(8, isSpread, CommandIdScope.Partition).First());
 
-    private static IEnumerable<string> Failures(int partitions, bool isSpread, CommandIdScope scope, Type? handlers = null)
+    private static IEnumerable<string> Failures(int partitions, bool isSpread, CommandIdScope scope)
     {
-        var book = new DaybookBuilder().AddHandlers(handlers ?? typeof(Trade))
+        var book = new DaybookBuilder().AddHandlers(typeof(Trade))
             .Configure(options => (options.Partitions, options.CommandIdScope) = (partitions, scope));
         var (settings, checksAll) = (new ClusterSettings { IsSpread = isSpread, KeepsOptions = true }, scope == CommandIdScope.Book);
         return Enumerable.Range(0, s_seeds)

@@ -6,7 +6,7 @@ namespace Daybook.Testing.Tests.Clusters;
 /// commands depend only on the seed, so books with different partitions get the same ones.</summary>
 /// <param name="cluster">The book.</param>
 /// <param name="seed">Chooses the commands.</param>
-/// <param name="checksAll">False if a command that is sent directly is checked in other partitions only when it creates.</param>
+/// <param name="checksAll">False if a command that is sent directly is checked, and found by others, only when it creates.</param>
 internal sealed class TradeRun(SimulatedCluster cluster, int seed, bool checksAll)
 {
     private const int Keys = 5, Steps = 60;
@@ -51,7 +51,9 @@ internal sealed class TradeRun(SimulatedCluster cluster, int seed, bool checksAl
         0 => first,
         1 when first.Request > 0 => first with { Command = NewCommand(), Request = first.Request + 1 },
         2 when first.Request > 0 || checksAll => first with { Command = NewCommand() },
-        _ => first with { Command = NewCreation() },
+        _ when first.Request > 0 || checksAll || first.Command is Trade.EnrollBuyer or Trade.EnrollSeller or Trade.EnrollBoth =>
+            first with { Command = NewCreation() },
+        _ => first,
     };
 
     private object NewCommand() => _random.Next(7) switch

@@ -79,10 +79,7 @@ internal sealed class Accounts : Feature
     {
         _ = release < 3 ? book.AddProjection<FirstBalances, Balance>() : book.AddProjection<SecondBalances, Balance>();
         book.AddProjection<Trial, TrialBalance>();
-        if (outside.HasStrictDigests)
-            book.AddProjection<StrictCommandDigests, CommandDigest>().AddProjection<StrictRecordDigests, RecordDigest>();
-        else
-            book.AddProjection<CommandDigests, CommandDigest>().AddProjection<RecordDigests, RecordDigest>();
+        book.AddProjection<CommandDigests, CommandDigest>().AddProjection<RecordDigests, RecordDigest>();
         book.AddOutlet("movements", outside.Topic, e => e.Body is Moved moved ? new Message(NameOf(e.Recorded, moved), default) : null);
     }
 

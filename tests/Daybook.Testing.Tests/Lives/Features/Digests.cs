@@ -21,18 +21,19 @@ public sealed record CommandDigest(Digest Value);
 public sealed record RecordDigest(Digest Value);
 
 [Projection(Name, Types = ["life.moved", "life.measured"])]
-internal class CommandDigests(Outside outside) : IDocumentProjection<CommandDigest>
+internal sealed class CommandDigests(Outside outside) : IDocumentProjection<CommandDigest>
 {
     public const string Name = "commands";
 
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => Digest.Includes(projected.Recorded) ? [Name] : [];
 
     public CommandDigest? Apply(string key, CommandDigest? document, ProjectedEvent projected) =>
-        new(Digest.After(document?.Value, outside.NameOf(projected.Recorded)));
+        outside.DigestPassesPoison && outside.PoisonsDigests ? document
+            : new(Digest.After(document?.Value, outside.NameOf(projected.Recorded)));
 }
 
 [Projection(Name, Types = ["life.moved", "life.measured"], Order = ProjectionOrder.ByRecord)]
-internal class RecordDigests(Outside outside) : IDocumentProjection<RecordDigest>
+internal sealed class RecordDigests(Outside outside) : IDocumentProjection<RecordDigest>
 {
     public const string Name = "records";
 
@@ -41,9 +42,3 @@ internal class RecordDigests(Outside outside) : IDocumentProjection<RecordDigest
     public RecordDigest? Apply(string key, RecordDigest? document, ProjectedEvent projected) =>
         new(Digest.After(document?.Value, outside.NameOf(projected.Recorded)));
 }
-
-[Projection(Name, Types = ["life.moved", "life.measured"]), DaybookEdition(1)]
-internal sealed class StrictCommandDigests(Outside outside) : CommandDigests(outside);
-
-[Projection(Name, Types = ["life.moved", "life.measured"], Order = ProjectionOrder.ByRecord), DaybookEdition(1)]
-internal sealed class StrictRecordDigests(Outside outside) : RecordDigests(outside);

@@ -43,8 +43,8 @@ internal sealed class Outside : IServiceProvider
     /// <summary>Is told of each call of a consumer. See <see cref="PauseAudit.Note"/>.</summary>
     public Action<string, RecordedEvent?> Called { get; set; } = (_, _) => { };
 
-    /// <summary>Whether the digests use the edition, which needs a book at level 0.5.0.</summary>
-    public bool HasStrictDigests { get; set; }
+    /// <summary>Seeds a bug: the digest of commands passes the events at which it should park.</summary>
+    public bool DigestPassesPoison { get; set; }
 
     /// <summary>Whether the digests fail at the next event, and at all of its stream.</summary>
     public bool PoisonsDigests { get; set; }

@@ -23,7 +23,7 @@ internal class StateProjection<TState>(ProjectionId id, CurrentModel models, Act
             {
                 KeepsDocuments = true,
                 Declared = DeclaredEvents.Of(id.Name, models.First.Aggregate(typeof(TState)).Category),
-                Order = OrderRule.Of(GetType(), static () => EventUses.Of(new HashSet<Type>())),
+                Order = OrderRule.Of(GetType()),
             };
         }
     }

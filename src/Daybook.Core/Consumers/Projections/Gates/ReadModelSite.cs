@@ -8,6 +8,9 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
     /// <summary>Returns the book's level; null while that is not known.</summary>
     public Func<Version?> Level { get; init; } = static () => null;
 
+    /// <summary>Returns whether a version may continue a build that an earlier release began in another order.</summary>
+    public Func<ProjectionId, CancellationToken, ValueTask<bool>> KeepsOrder { get; init; } = static (_, _) => new(false);
+
     /// <summary>Returns whether the process has had no reason to wait for the book, and so expects to own it.</summary>
     public Func<bool> ExpectsBook { get; init; } = static () => false;
 

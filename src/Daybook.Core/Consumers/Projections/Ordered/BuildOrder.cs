@@ -106,8 +106,6 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
     /// <summary>A sink that has lost the build gets the earlier choice again.</summary>
     private async ValueTask AskSinkAsync(PartitionFeed feed, OrderedSource source, CancellationToken cancellationToken)
     {
-        if (Rule is { IsRequired: true, WantsMerge: true } && !source.IsSequenced)
-            throw Rule.LevelRefusal();
         var wants = _hasChosen ? _isOrdered
             : Rule.WantsMerge && source.IsSequenced && OrderRule.ObstacleOf(writer, source.IsSpread) is null;
         _isOrdered = await writer.ChooseOrderAsync(feed.Partition, feed.Epoch, wants, cancellationToken).ConfigureAwait(false);

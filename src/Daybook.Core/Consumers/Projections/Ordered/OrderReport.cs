@@ -52,8 +52,6 @@ internal sealed class OrderReport(
             throw new DaybookException(ErrorCode.Unavailable, $"{label} has not started yet, so its order is not known. Try again.");
         if (!LacksOrder(status))
             throw new DaybookException(ErrorCode.InvalidArgument, $"{label} has the order that it needs, so there is nothing to accept.");
-        if (rule.IsRequired)
-            throw rule.Refusal("In the edition, that cannot be accepted. Rebuild it, or declare another Order.");
         if (level < BookLevels.V06)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The order of a build can be accepted from level {BookLevels.V06} on. Run 'daybook upgrade finalize' first.");
@@ -75,6 +73,6 @@ internal sealed class OrderReport(
         if (!_hasStarted)
             return null;
         return !rule.WantsMerge ? rule.Reason
-            : OrderRule.ObstacleOf(writer, source.IsSpread) ?? "The build began by partition, as declared then or below level 0.5.0.";
+            : OrderRule.ObstacleOf(writer, source.IsSpread) ?? "The build began by partition, as declared then or in an earlier release.";
     }
 }

@@ -1,26 +1,19 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using Daybook.Coordination;
 
 namespace Daybook.Projections;
 
-/// <summary>The order that a projection of the application asks for, from its attribute and its edition.</summary>
+/// <summary>The order that a projection of the application asks for.</summary>
 internal sealed class OrderRule
 {
-    private const OffsetUse AnyUse = OffsetUse.Event | OffsetUse.Batch;
-
     private readonly ProjectionOrder _declared;
-    private readonly Edition _edition;
-    private readonly Lazy<OffsetUse> _offsets;
 
-    private OrderRule(Type projection, ProjectionOrder declared, Func<EventUses?> inspect)
+    private OrderRule(Type projection, ProjectionOrder declared)
     {
         Class = projection;
         IsAtomic = ProjectionAttribute.IsAtomic(projection);
         _declared = IsAtomic ? ProjectionOrder.ByCommand : declared;
-        _edition = Edition.Of(projection);
-        FoldsConcurrently = _edition.FoldsConcurrently && TypeReflection.IsSupported && !HasFields(projection);
-        _offsets = _edition.OrdersByCommand ? new(AnyUse) : new(() => inspect()?.Offsets ?? AnyUse);
+        FoldsConcurrently = TypeReflection.IsSupported && !HasFields(projection);
     }
 
     public Type Class { get; }
@@ -31,36 +24,25 @@ internal sealed class OrderRule
     /// </summary>
     public bool FoldsConcurrently { get; }
 
-    /// <summary>Whether <see cref="Wanted"/> comes from inspecting the code.</summary>
-    public bool IsGuessed => _declared == ProjectionOrder.Automatic && !_edition.OrdersByCommand;
+    /// <summary>Whether the projection names no order.</summary>
+    public bool IsDefault => _declared == ProjectionOrder.Automatic;
 
     /// <summary>Whether a new build should have one runner for all partitions.</summary>
     public bool WantsMerge => _declared != ProjectionOrder.ByPartition;
 
     /// <summary>The order for a new build.</summary>
-    public ProjectionOrder Wanted => _declared != ProjectionOrder.Automatic ? _declared
-        : IsGuessed && _offsets.Value != OffsetUse.None ? ProjectionOrder.ByRecord
-        : ProjectionOrder.ByCommand;
+    public ProjectionOrder Wanted => IsDefault ? ProjectionOrder.ByCommand : _declared;
 
-    /// <summary>Whether a failing event stops all partitions. Otherwise the others continue, and the build leaves the order.</summary>
-    public bool StopsAsAWhole => IsAtomic || (_edition.StopsAsAWhole && WantsMerge);
-
-    /// <inheritdoc cref="Edition.RequiresOrder"/>
-    public bool IsRequired => _edition.RequiresOrder;
-
-    /// <summary>Whether each batch of a build by record must have the events of one partition only.</summary>
-    public bool SplitsBatches => _offsets.Value.HasFlag(OffsetUse.Batch);
+    /// <summary>Whether a failing event stops all partitions. Otherwise the others continue, and an ordered build leaves the order.
+    /// </summary>
+    public bool StopsAsAWhole => WantsMerge;
 
     /// <summary>Why it wants that order.</summary>
-    public string Reason => IsAtomic ? "The projection is atomic."
-        : _declared != ProjectionOrder.Automatic ? "The projection declares it."
-        : !IsGuessed ? "It is the edition's default."
-        : Wanted == ProjectionOrder.ByCommand ? "Guessed: its code reads no positions."
-        : "Guessed: its code may read positions.";
+    public string Reason => IsAtomic ? "The projection is atomic." : IsDefault ? "It is the default." : "The projection declares it.";
 
     /// <summary>Null for anything but a projection.</summary>
-    public static OrderRule? Of(MemberInfo reader, Func<EventUses?> inspect) =>
-        reader is Type type && type.GetCustomAttribute<ProjectionAttribute>() is { } attribute ? new(type, attribute.Order, inspect) : null;
+    public static OrderRule? Of(MemberInfo reader) =>
+        reader is Type type && type.GetCustomAttribute<ProjectionAttribute>() is { } attribute ? new(type, attribute.Order) : null;
 
     /// <summary>Why a sink cannot hold an ordered build; null if it can.</summary>
     public static string? ObstacleOf(IProjectionWriter writer, bool isSpread) => writer switch
@@ -72,14 +54,9 @@ internal sealed class OrderRule
     };
 
     /// <summary>Whether a build gives what the projection relies on. Offsets rise by record too, even after leaving the order.</summary>
+    /// <remarks>A default projection keeps the order in which an earlier release began its build.</remarks>
     public bool IsMetBy(ProjectionOrder view, bool hasLeft) =>
-        WantsMerge ? !hasLeft && (IsGuessed || view == Wanted) : view != ProjectionOrder.ByCommand;
-
-    /// <summary>The error for a book whose entries have no sequence numbers yet.</summary>
-    public DaybookException LevelRefusal() => Refusal(
-        $"The book is below level {BookLevels.V05}. Deploy without the edition and without new projections, run " +
-        "'daybook upgrade finalize', and then turn the edition on. If the projection needs no order, set Order = " +
-        "ProjectionOrder.ByPartition instead.");
+        WantsMerge ? !hasLeft && (IsDefault || view == Wanted) : view != ProjectionOrder.ByCommand;
 
     public DaybookException Refusal(string causeAndRemedy) =>
         new(ErrorCode.InvalidArgument, $"The projection '{Class}' cannot get its events in the order {Wanted}. {causeAndRemedy}");

@@ -217,7 +217,7 @@ internal sealed class OrderedBatches : BatchSource
             Mark = mark with { Seen = _source.Stored is null ? _source.Router!.Clock.Now : default },
         };
         var batch = _status.Checkpoint.To(next, Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
-        if (mark is { View: ProjectionOrder.ByRecord } && _order!.Rule.SplitsBatches)
+        if (mark is { View: ProjectionOrder.ByRecord })
             batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
         if (_foldRunner is not null)
             batch = batch with { Whole = batch.Whole with { FoldRunner = _foldRunner } };

@@ -1,35 +1,36 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
 
 /// <summary>
-/// Sets <see cref="AggregateModel.Twins"/>. The book records each pair, because its timers outlive the handler that made their key
-/// ambiguous: a later release may turn the edition on, or remove that handler.
+/// Sets <see cref="AggregateModel.Twins"/>. Earlier releases stored a timer whose key could mean two aggregates in either of them. The book
+/// records each such pair, because its timers outlive the handler that set them.
 /// </summary>
 internal static partial class TimerTwins
 {
-    /// <summary>Links the aggregates that a handler without the edition takes under one key.</summary>
-    public static void LinkGuessed(BookModelBuilder model)
-    {
-        foreach (var binding in model.Bindings.Where(binding => !binding.Edition.RefusesAmbiguousTimers && binding.Twins.Count > 0))
-        {
-            foreach (var (one, other) in binding.Twins.Where(pair => !pair.One.Twins.Contains(pair.Other)))
-                one.Twins.Add(other);
-            var states = string.Join(" and ", binding.Twins.Select(pair => pair.One.StateType.Name).Distinct());
-            model.Warnings.AddGuess(new($"{binding.CommandType}",
-                $"its handler takes {states} under one key, so a timer that it sets or cancels by that key can belong to any of them",
-                $"If it has timers, name their aggregate with On<TState>(key). Then set {Edition.Setting}, which ends this warning"));
-        }
-        MarkBindings(model.Bindings);
-    }
+    /// <summary>One shape for each pair of aggregates that a handler takes under one key.</summary>
+    public static IEnumerable<KeyShape> ShapesOf(BookModel model) =>
+        from pair in model.Commands.SelectMany(binding => binding.Twins).Distinct()
+        where pair.One.TrailingEvents is not null && string.CompareOrdinal(pair.One.Category, pair.Other.Category) < 0
+        select ShapeOf(pair.One.Category, pair.Other.Category);
 
-    /// <summary>One shape for each linked pair.</summary>
-    public static IEnumerable<KeyShape> ShapesOf(IEnumerable<AggregateModel> aggregates) =>
-        from one in aggregates
-        from other in one.Twins
-        where string.CompareOrdinal(one.Category, other.Category) < 0
-        select ShapeOf(one.Category, other.Category);
+    /// <summary>Records the pairs of a model in a book below level 0.6.0, whose releases did not.</summary>
+    /// <returns>Their records.</returns>
+    public static async ValueTask<RecordedShape[]> RecordAsync(ICoordinator coordinator, BookModel model, CancellationToken token)
+    {
+        RecordedShape[] pairs = [.. ShapesOf(model).Select(shape => shape.ToRecord())];
+        while (pairs.Length > 0)
+        {
+            var found = await ShapeRecords.ReadAsync(coordinator, token).ConfigureAwait(false);
+            var missing = pairs.Where(pair => !found.Keys.Any(each => each.Kind == pair.Kind && each.Name == pair.Name));
+            if (await found.TryAddAsync(coordinator, [.. missing], token).ConfigureAwait(false))
+                break;
+        }
+        return pairs;
+    }
 
     /// <summary>Links the pairs of earlier releases, unless the application has accepted that their timers have ended. Call it before
     /// the model decides a command.</summary>
@@ -51,17 +52,12 @@ internal static partial class TimerTwins
             other.Twins.Add(one);
             LogLinked(logger, one.Category, other.Category, shape.Name, shape.AcceptedId);
         }
-        MarkBindings(model.Commands);
+        foreach (var binding in model.Commands)
+            binding.TakesTwin = binding.Aggregates.Any(aggregate => aggregate.Twins.Count > 0);
     }
 
     private static KeyShape ShapeOf(string one, string other) =>
         new(StoredKind.Twins, $"{one}+{other}", [new("1", KeyForm.OfConstant(one)), new("2", KeyForm.OfConstant(other))]);
-
-    private static void MarkBindings(IEnumerable<CommandBinding> bindings)
-    {
-        foreach (var binding in bindings)
-            binding.TakesTwin = binding.Aggregates.Any(aggregate => aggregate.Twins.Count > 0);
-    }
 
     [LoggerMessage(1213, LogLevel.Information,
         "An earlier release may have set timers that belong to both '{One}' and '{Other}', so a command that changes a timer of either " +

@@ -37,11 +37,7 @@ internal sealed class TimersFeature : IModelFeature
         codec.Schedule = model.HasTimers ? scheduled => Store(scheduled, commands) : Refuse;
         foreach (var aggregate in model.Aggregates)
             aggregate.TrailingEvents = model.HasTimers ? EngineEvents.OfTimers : null;
-        if (model.HasTimers)
-            TimerTwins.LinkGuessed(model);
     }
-
-    public IEnumerable<KeyShape> KeysOf(BookModelBuilder model, EventCodec codec) => TimerTwins.ShapesOf(model.Aggregates);
 
     /// <exception cref="DaybookException">No handler takes the command (<see cref="ErrorCode.UnknownType"/>), or it cannot be stored
     /// (<see cref="ErrorCode.HandlerFailed"/>).</exception>

@@ -27,7 +27,7 @@ internal enum StoredKind
     /// <summary>The types and state names of Orleans grains.</summary>
     Grains,
 
-    /// <summary>Two categories that a handler without the edition takes under one key, so that either may hold the other's timers.
+    /// <summary>Two categories that a handler of an earlier release took under one key, so that either may hold the other's timers.
     /// </summary>
     Twins,
 

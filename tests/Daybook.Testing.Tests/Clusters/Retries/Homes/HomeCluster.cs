@@ -26,8 +26,8 @@ internal sealed class HomeCluster
 
     public HomeOmission Omission { get; init; }
 
-    /// <summary>Whether the next process of a node is in the edition.</summary>
-    public Func<int, bool> IsInEdition { get; set; } = static _ => true;
+    /// <summary>Whether the next process of a node claims ids. One of 0.6.0 without the edition does not.</summary>
+    public Func<int, bool> IsClaiming { get; set; } = static _ => true;
 
     /// <summary>The level at which the book is created; null for the newest.</summary>
     public Version? Level { get; init; }
@@ -54,7 +54,7 @@ internal sealed class HomeCluster
         var settings = Settings with
         {
             IsSpread = true, IsOrdered = false, KeepsOptions = true, Partitions = Partitions, Limit = TimeSpan.FromMinutes(45),
-            BookOfNode = (node, _) => NewBook(IsInEdition(node.Address.Node)),
+            BookOfNode = (node, _) => NewBook(IsClaiming(node.Address.Node)),
             WatchRecords = records => new WatchedPeriod(records, this),
             SkipsFlush = entry => Omission == HomeOmission.Durability && HasClaims(entry),
         };
@@ -90,10 +90,10 @@ internal sealed class HomeCluster
     }
 
     /// <summary>Replaces the process of a node, as a deploy does.</summary>
-    public async Task RestartAsync(int node, bool isInEdition)
+    public async Task RestartAsync(int node, bool isClaiming)
     {
-        var others = IsInEdition;
-        IsInEdition = number => number == node ? isInEdition : others(number);
+        var others = IsClaiming;
+        IsClaiming = number => number == node ? isClaiming : others(number);
         await Nodes[node].StopAsync();
         Nodes[node].Start();
         await PlaceAsync();
@@ -186,9 +186,9 @@ internal sealed class HomeCluster
 
     private SimulatedNode OwnerOf(int partition) => Nodes[partition % Nodes.Count];
 
-    private DaybookBuilder NewBook(bool isInEdition)
+    private DaybookBuilder NewBook(bool isClaiming)
     {
-        var book = new DaybookBuilder().AddHandlers(isInEdition ? typeof(TradeInEdition) : typeof(Trade)).Configure(options =>
+        var book = new DaybookBuilder().AddHandlers(typeof(Trade)).Configure(options =>
         {
             options.Partitions = Partitions;
             options.CommandRetention = Retention;
@@ -197,6 +197,7 @@ internal sealed class HomeCluster
         });
         book.Setup.Adjust(seams => seams with
         {
+            ClaimsIds = isClaiming,
             IdPeers = peers => new WatchedPeers(peers, this),
             Limits = limits => Omission == HomeOmission.Margin ? limits with { CommandRetention = Retention } : limits,
         });

@@ -99,7 +99,7 @@ public sealed class HomeCopyTests : IDisposable
 
     private async Task<Book> OpenAsync(string name, int partitions)
     {
-        var builder = new DaybookBuilder().UseEmbedded(_folder[name]).AddHandlers(typeof(TradeInEdition)).Configure(options =>
+        var builder = new DaybookBuilder().UseEmbedded(_folder[name]).AddHandlers(typeof(Trade)).Configure(options =>
         {
             options.Partitions = partitions;
             options.CommandWindow = Window;

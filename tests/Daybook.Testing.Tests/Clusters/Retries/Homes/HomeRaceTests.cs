@@ -14,11 +14,11 @@ public sealed class HomeRaceTests
         Enumerable.Range(0, s_seeds), seed => NewCluster(fencedOwnersAnswer, HomeOmission.None).Run(seed, RaceAsync));
 
     [Fact]
-    public void J5_the_same_holds_while_restarts_turn_the_edition_on_and_off() => Assert.All(Enumerable.Range(0, s_seeds), seed =>
+    public void J5_the_same_holds_while_restarts_turn_claims_on_and_off() => Assert.All(Enumerable.Range(0, s_seeds), seed =>
         NewCluster(fencedOwnersAnswer: false, HomeOmission.None).Run(seed, async home =>
         {
             await home.SendAsync(home.NewId(home: 0), partition: 0);
-            home.IsInEdition = _ => home.Cluster.Random.Next(2) == 0;
+            home.IsClaiming = _ => home.Cluster.Random.Next(2) == 0;
             await RaceAsync(home);
         }));
 

@@ -23,17 +23,17 @@ public sealed class HomeTransitionTests
     }
 
     [Fact]
-    public void J5_rolling_deploys_turn_the_edition_on_and_off() => new HomeCluster { IsInEdition = _ => false }.Run(0, async home =>
+    public void J5_rolling_deploys_turn_claims_on_and_off() => new HomeCluster { IsClaiming = _ => false }.Run(0, async home =>
     {
         await home.PlaceAsync();
-        await DeployAsync(home, isInEdition: true);
+        await DeployAsync(home, isClaiming: true);
         await ExpectSurveyForOnePeriodAsync(home);
-        await DeployAsync(home, isInEdition: false);
+        await DeployAsync(home, isClaiming: false);
         Assert.True(await home.SurveysAsync());
     });
 
     [Fact]
-    public void Program_without_the_edition_only_surveys() => new HomeCluster { IsInEdition = _ => false }.Run(0, async home =>
+    public void Process_without_claims_only_surveys() => new HomeCluster { IsClaiming = _ => false }.Run(0, async home =>
     {
         await home.PlaceAsync();
 
@@ -81,7 +81,7 @@ public sealed class HomeTransitionTests
     public void J5_stale_read_does_not_hide_the_end_of_the_period() => new HomeCluster().Run(0, async home =>
     {
         await home.PlaceAsync();
-        await home.RestartAsync(0, isInEdition: false);
+        await home.RestartAsync(0, isClaiming: false);
         home.HasStaleReads = true;
         var id = home.NewId(Home);
 
@@ -90,13 +90,13 @@ public sealed class HomeTransitionTests
     });
 
     [Fact]
-    public void Period_keeps_its_age_when_all_nodes_restart() => new HomeCluster { IsInEdition = _ => false }.Run(0, async home =>
+    public void Period_keeps_its_age_when_all_nodes_restart() => new HomeCluster { IsClaiming = _ => false }.Run(0, async home =>
     {
         await home.PlaceAsync();
-        await RestartAllAsync(home, isInEdition: true);
+        await RestartAllAsync(home, isClaiming: true);
         await home.DelayAsync(s_wholePeriod);
 
-        await RestartAllAsync(home, isInEdition: true);
+        await RestartAllAsync(home, isClaiming: true);
 
         var now = home.Cluster.Time.GetUtcNow();
         Assert.False(await home.SurveysAsync());
@@ -106,43 +106,43 @@ public sealed class HomeTransitionTests
 
     private static void Run(HomeOmission rule, HomeOmission omission)
     {
-        var beginsInEdition = rule is HomeOmission.Ending or HomeOmission.Doubt;
-        new HomeCluster { Omission = omission, IsInEdition = _ => beginsInEdition }.Run(0, async home =>
+        var beginsClaiming = rule is HomeOmission.Ending or HomeOmission.Doubt;
+        new HomeCluster { Omission = omission, IsClaiming = _ => beginsClaiming }.Run(0, async home =>
         {
             await home.PlaceAsync();
             var id = home.NewId(Home);
             DateTimeOffset? cause = rule == HomeOmission.OlderReactions ? home.Cluster.Time.GetUtcNow() : null;
-            if (beginsInEdition)
-                await home.RestartAsync(0, isInEdition: false);
+            if (beginsClaiming)
+                await home.RestartAsync(0, isClaiming: false);
             if (rule == HomeOmission.Agreement)
             {
-                await home.RestartAsync(1, isInEdition: true);
+                await home.RestartAsync(1, isClaiming: true);
                 await home.DelayAsync(s_wholePeriod);
             }
 
             await home.SendAsync(id, partition: 0, cause);
             if (rule is HomeOmission.Waiting or HomeOmission.OlderReactions)
             {
-                await RestartAllAsync(home, isInEdition: true);
+                await RestartAllAsync(home, isClaiming: true);
                 await home.DelayAsync(cause is null ? TimeSpan.FromMinutes(3) : s_wholePeriod);
             }
             await home.SendAsync(id, partition: 1, cause);
         });
     }
 
-    private static async Task RestartAllAsync(HomeCluster home, bool isInEdition)
+    private static async Task RestartAllAsync(HomeCluster home, bool isClaiming)
     {
         for (var node = 0; node < home.Nodes.Count; node++)
-            await home.RestartAsync(node, isInEdition);
+            await home.RestartAsync(node, isClaiming);
     }
 
     /// <summary>Each node records new ids at each step, and gets retries of all earlier ones.</summary>
-    private static async Task DeployAsync(HomeCluster home, bool isInEdition)
+    private static async Task DeployAsync(HomeCluster home, bool isClaiming)
     {
         var ids = await SendEverywhereAsync(home);
         for (var node = 0; node < home.Nodes.Count; node++)
         {
-            await home.RestartAsync(node, isInEdition);
+            await home.RestartAsync(node, isClaiming);
             ids.AddRange(await SendEverywhereAsync(home));
             await RetryEverywhereAsync(home, ids);
         }

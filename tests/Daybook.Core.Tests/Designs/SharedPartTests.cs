@@ -6,26 +6,11 @@ using static Daybook.Core.Tests.Designs.Carts;
 
 namespace Daybook.Core.Tests.Designs;
 
-/// <summary>States without the edition that rely on how 0.5.0 copied them.</summary>
-public sealed class OlderStateTests
+/// <summary>States with parts that a copy or a snapshot must not separate.</summary>
+public sealed class SharedPartTests
 {
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _coordinator = new();
-
-    [Fact]
-    public async Task Static_default_that_the_fold_changes_is_copied_with_a_warning()
-    {
-        await using var book = await Builder<Limited>().OpenAsync();
-
-        foreach (var cart in (int[])[1, 2])
-        {
-            await book.Send(new Start(cart));
-            await book.Send(new Add(cart, [6, 7]));
-        }
-
-        Assert.Equal((23, 10), ((await book.ReadAsync<Limited>(2)).State!.Limits.Most, Limits.Default.Most));
-        Assert.Contains(book.Model.Warnings.Texts, text => text.Contains("may change Limits.Default", StringComparison.Ordinal));
-    }
 
     [Fact]
     public async Task Static_instance_that_the_fold_only_reads_is_shared()
@@ -74,17 +59,6 @@ public sealed class OlderStateTests
         }
 
         public int Most { get; set; } = 10;
-    }
-
-    private sealed class Limited
-    {
-        public Limits Limits { get; set; } = Limits.Default;
-
-        public int Starts { get; set; }
-
-        public void Apply(Started e) => Starts++;
-
-        public void Apply(Added e) => Limits.Most += e.Count;
     }
 
     private sealed class Reading
