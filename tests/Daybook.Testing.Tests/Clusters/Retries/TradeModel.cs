@@ -29,6 +29,8 @@ internal sealed class TradeModel
         return isRepeated ? first.Outcome : Reused;
     }
 
+    public bool HasCreated(TradeAttempt attempt) => _first[attempt.Id].Outcome.StartsWith("version 1 ", StringComparison.Ordinal);
+
     private string Decide(TradeAttempt attempt) => attempt.Command switch
     {
         Trade.EnrollBuyer c => Enroll(attempt, (Buyers, c.Buyer)),

@@ -51,8 +51,7 @@ internal sealed class TradeRun(SimulatedCluster cluster, int seed, bool checksAl
         0 => first,
         1 when first.Request > 0 => first with { Command = NewCommand(), Request = first.Request + 1 },
         2 when first.Request > 0 || checksAll => first with { Command = NewCommand() },
-        _ when first.Request > 0 || checksAll || first.Command is Trade.EnrollBuyer or Trade.EnrollSeller or Trade.EnrollBoth =>
-            first with { Command = NewCreation() },
+        _ when first.Request > 0 || checksAll || _model.HasCreated(first) => first with { Command = NewCreation() },
         _ => first,
     };
 
