@@ -65,8 +65,6 @@
 - name: The Bank's HTTP API
   href: bank-api.md
 - name: Rules
-- name: The edition
-  href: edition.md
 - name: Model
   href: model.md
 - name: Stored types

@@ -15,14 +15,9 @@ public sealed record Release(string Name, string Commit)
         "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false", "-p:ShouldUnsetParentConfigurationAndPlatform=false",
     ];
 
-    /// <summary>The releases whose behavior is checked, oldest first.</summary>
+    /// <summary>The releases whose programs must keep working: the last one.</summary>
     public static IReadOnlyList<Release> All { get; } =
     [
-        new("0.1.0", "7608ba20aba41f794f88a06c2c63a7fd34f7bffe"),
-        new("0.2.0", "241ae151abd72d5055dca377122814b094fb6914"),
-        new("0.3.0", "bbc1fea58d67eb636e395696dbf60a5c184c2ef9"),
-        new("0.4.0", "2828167c4a967f110eebac99504ab3d689a171e4"),
-        new("0.5.0", "2cb833321476bae04d1adf616012ef785c723fac"),
         new("0.6.0", "3af7dcb524b32c467ec2acb72d68fcaa09654d64"),
     ];
 

@@ -19,6 +19,6 @@ internal static class EditionMark
         if (others.Length > 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Daybook has only the rules of edition 1, but these types ask for others: {string.Join(", ", others)}. Remove their " +
-                "[DaybookEdition] attribute. See 'Rules of 0.7.0' in docs/deploy/upgrading.md.");
+                "[DaybookEdition] attribute. The changelog of 0.7.0 lists what changes for them.");
     }
 }
