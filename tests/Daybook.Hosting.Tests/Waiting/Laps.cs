@@ -9,7 +9,7 @@ public sealed record Lap(int Count);
 /// <summary>Counts the events of each runner. It fails only on the receiving side of a pass, which the command's position does not cover.
 /// </summary>
 [Projection("laps", RepliesWait = true)]
-public sealed class Laps : IDocumentProjection<Lap>
+public class Laps : IDocumentProjection<Lap>
 {
     /// <summary>Values of <see cref="Pass.Left"/>: the projection parks, or retries for ever.</summary>
     public const int Parks = -2, Stalls = -3;
@@ -57,3 +57,6 @@ public sealed class Laps : IDocumentProjection<Lap>
 
     private static PartitionId PartitionOf(int runner) => new PartitionMap(8).Of(StreamId.For("runner", $"{runner}"));
 }
+
+[Projection("laps", Order = ProjectionOrder.ByPartition)]
+public sealed class LapsByPartition : Laps;

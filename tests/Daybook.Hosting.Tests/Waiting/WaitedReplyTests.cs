@@ -96,7 +96,8 @@ public sealed class WaitedReplyTests
     [Fact]
     public async Task Wait_for_an_outcome_covers_the_side_that_its_position_misses()
     {
-        await using var book = await Builder().OpenAsync();
+        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(RelayHandlers))
+            .AddProjection<LapsByPartition, Lap>().OpenAsync();
         using var limit = new CancellationTokenSource(Wait.Limit);
         var accepted = (Outcome.Accepted)await book.SendAsync(Across with { Left = Parks }, NewId(), s_atOnce);
 

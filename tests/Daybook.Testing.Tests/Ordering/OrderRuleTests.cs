@@ -228,7 +228,7 @@ public sealed class OrderRuleTests : IDisposable
     /// <summary>Leaves the book as one that 0.6.0 has used.</summary>
     private async Task ForgetRulesAsync()
     {
-        var record = await _records.ReadAsync($"{BookKeys.Features}/rules");
+        var record = await _records.ReadAsync(BookKeys.Rules);
         await _records.DeleteAsync(record!.Key, record.Version);
     }
 

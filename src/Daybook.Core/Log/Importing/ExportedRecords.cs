@@ -35,6 +35,8 @@ internal sealed class ExportedRecords
             records[record.Key] = record.Value.ToArray();
         var (naming, level) = await NamingRecord.FindAsync(book.Ledgers, book.Coordinator, cancellationToken).ConfigureAwait(false);
         records[BookKeys.Naming] = NamingRecord.ToBytes(naming, new StoredLevel(level.Level));
+        if (level.Level < BookLevels.V07) // the tool of 0.6.0 would refuse the file
+            records.Remove(BookKeys.Rules);
         return records;
     }
 
@@ -60,6 +62,9 @@ internal sealed class ExportedRecords
         var added = replaces ? Shapes : isPrefix ? [.. Shapes.Skip(own.Count)] : Shapes.FindAll(s => !own.Exists(r => IsSame(r, s)));
         if (added.Count > 0 || isOff)
             BookLevels.Require(book.Level, _level, "The import of this file");
+        if (isEmpty && _records.TryGetValue(BookKeys.Rules, out var rules)
+            && await coordinator.ReadAsync(BookKeys.Rules, cancellationToken).ConfigureAwait(false) is null)
+            await SettledWrite.WriteAsync(coordinator, BookKeys.Rules, rules, null, cancellationToken).ConfigureAwait(false);
         foreach (var record in replaces ? Enumerable.Reverse(own) : [])
             await coordinator.DeleteAsync(record.Key, record.Version, cancellationToken).ConfigureAwait(false);
         await AddAsync(coordinator, added, replaces ? 0 : own.Count, cancellationToken).ConfigureAwait(false);

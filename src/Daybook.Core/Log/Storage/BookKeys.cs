@@ -48,6 +48,9 @@ internal static class BookKeys
     /// <summary>The quorums and rack policy of the ledgers. Every copy carries it.</summary>
     public const string Replication = $"{Features}/replication";
 
+    /// <summary>Says that an application has acknowledged today's rules for the book. Exports carry it too.</summary>
+    public const string Rules = $"{Features}/rules";
+
     public const string KeysCheck = "checks/subject-keys";
     public const string UniqueCheck = "checks/unique-values";
     public const string MarksCheck = "checks/marks";
@@ -115,6 +118,7 @@ internal static class BookKeys
         (Tombstones, true, CopyKind.Backup | CopyKind.Promotion | CopyKind.Repartition), // after the orders, which write them
         // After the orders of removals: a copy must not lack an order while it has the data from before it.
         (Features, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
+        (Rules, false, CopyKind.Export),
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again
         (Leads, false, CopyKind.Promotion), // every other copy raises its epochs above those of all leads

@@ -20,7 +20,9 @@ internal sealed partial class RuleReport(StoredBook storage, BookModel model, IE
 
     private static readonly FeatureRecord s_record = new("rules");
 
-    private readonly OrderRule[] _projections = [.. consumers.Select(OrderRule.Of).OfType<OrderRule>()];
+    private readonly OrderRule[] _projections =
+        [.. consumers.Where(type => !CodeOrigin.IsDaybook(type.Assembly)).Select(OrderRule.Of).OfType<OrderRule>()];
+
     private RuleChange[] _changes = [];
     private bool _isDue;
 
