@@ -38,7 +38,7 @@ public static class DebianTool
             return "there is no apt-get";
         if (Environment.UserName != "root")
             return "apt-get needs root";
-        using var alone = await FileLock.AcquireAsync(Path.Combine(Path.GetTempPath(), "daybook-apt.lock"));
+        using var alone = await FileLock.AcquireAsync(Path.Combine(UserFolder.For("apt"), "lock"));
         if (Exists(program))
             return null;
         var update = await AptAsync("update", "-qq");

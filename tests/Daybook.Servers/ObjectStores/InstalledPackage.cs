@@ -49,7 +49,7 @@ internal static class InstalledPackage
 
     private static async Task<string> RequireAsync(string manager, string package, Func<string, string, string[]> install)
     {
-        var all = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"daybook-{manager}")).FullName;
+        var all = UserFolder.For(manager);
         var folder = Path.Combine(all, package.Replace('=', '-'));
         using var alone = await FileLock.AcquireAsync($"{folder}.lock"); // the test projects run in separate processes
         if (Directory.Exists(folder))

@@ -4,15 +4,15 @@ using System.Net.Sockets;
 namespace Daybook.Servers.Processes;
 
 /// <summary>
-/// Ports of the loopback address that are free, and that no other test process takes while they are held. They lie below the range from
-/// which the kernel takes the ports of outgoing connections, so that a server can be started again on its port.
+/// Ports of the loopback address that are free, and that none of this user's tests takes while they are held. They lie below the range
+/// from which the kernel takes the ports of outgoing connections, so that a server can be started again on its port.
 /// </summary>
 public sealed class FreePorts : IDisposable
 {
     private const int First = 20_000;
     private const int Count = 12_000;
 
-    private static readonly string s_folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "daybook-ports")).FullName;
+    private static readonly string s_folder = UserFolder.For("ports");
     private static int s_next = Environment.ProcessId * 97;
 
     private readonly List<IDisposable> _locks = [];
