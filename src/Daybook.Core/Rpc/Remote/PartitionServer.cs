@@ -156,7 +156,7 @@ internal sealed class PartitionServer(
         return decoder.AtEnd ? request : throw Damaged("it is longer than its content");
     }
 
-    private static RpcRequest Read(RpcKind kind, ref RecordDecoder decoder, BookModel model) => kind switch
+    internal static RpcRequest Read(RpcKind kind, ref RecordDecoder decoder, BookModel model) => kind switch
     {
         RpcKind.Write => WriteRpc.Read(ref decoder, model),
         RpcKind.Outcome => OutcomeRpc.Read(ref decoder),
