@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Daybook.Orleans.Silo;
-using Daybook.Testing.Histories;
-using Daybook.Testing.Histories.Serializability;
+using Daybook.Servers.Histories;
+using Daybook.Servers.Histories.Serializability;
 
 namespace Daybook.Orleans.Tests.Silos;
 

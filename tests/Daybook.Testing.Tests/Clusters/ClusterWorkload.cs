@@ -1,7 +1,7 @@
 using System.Globalization;
+using Daybook.Servers.Histories.Linearizability;
+using Daybook.Servers.Histories.Serializability;
 using Daybook.Testing.Clusters;
-using Daybook.Testing.Histories.Linearizability;
-using Daybook.Testing.Histories.Serializability;
 using Daybook.Testing.Simulation;
 
 namespace Daybook.Testing.Tests.Clusters;

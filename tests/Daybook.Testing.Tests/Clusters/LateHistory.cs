@@ -1,4 +1,4 @@
-using Daybook.Testing.Histories;
+using Daybook.Servers.Histories;
 
 namespace Daybook.Testing.Tests.Clusters;
 

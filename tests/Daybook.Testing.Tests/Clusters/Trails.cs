@@ -1,6 +1,6 @@
+using Daybook.Servers.Histories;
+using Daybook.Servers.Histories.Serializability;
 using Daybook.Testing.Clusters;
-using Daybook.Testing.Histories;
-using Daybook.Testing.Histories.Serializability;
 using Daybook.Testing.Simulation;
 
 namespace Daybook.Testing.Tests.Clusters;

@@ -1,6 +1,6 @@
-using Daybook.Testing.Histories;
-using Daybook.Testing.Histories.Linearizability;
-using Daybook.Testing.Histories.Text;
+using Daybook.Servers.Histories;
+using Daybook.Servers.Histories.Linearizability;
+using Daybook.Servers.Histories.Text;
 
 namespace Daybook.Testing.Tests.Histories;
 

@@ -1,5 +1,5 @@
+using Daybook.Servers.Histories;
 using Daybook.Testing.Clusters;
-using Daybook.Testing.Histories;
 
 namespace Daybook.Testing.Tests.Clusters;
 

@@ -1,5 +1,5 @@
-using Daybook.Testing.Histories.Linearizability;
-using Daybook.Testing.Histories.Text;
+using Daybook.Servers.Histories.Linearizability;
+using Daybook.Servers.Histories.Text;
 
 namespace Daybook.Testing.Tests.Histories.Linearizability;
 

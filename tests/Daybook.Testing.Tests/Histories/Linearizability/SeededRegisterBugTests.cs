@@ -1,4 +1,4 @@
-using Daybook.Testing.Histories.Linearizability;
+using Daybook.Servers.Histories.Linearizability;
 using Daybook.Testing.Tests.Histories.Simulation;
 
 namespace Daybook.Testing.Tests.Histories.Linearizability;

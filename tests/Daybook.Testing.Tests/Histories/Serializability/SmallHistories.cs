@@ -1,5 +1,5 @@
-using Daybook.Testing.Histories;
-using Daybook.Testing.Histories.Serializability;
+using Daybook.Servers.Histories;
+using Daybook.Servers.Histories.Serializability;
 
 namespace Daybook.Testing.Tests.Histories.Serializability;
 

@@ -1,6 +1,6 @@
-using Daybook.Testing.Histories;
-using Daybook.Testing.Histories.Serializability;
-using Daybook.Testing.Histories.Text;
+using Daybook.Servers.Histories;
+using Daybook.Servers.Histories.Serializability;
+using Daybook.Servers.Histories.Text;
 
 namespace Daybook.Testing.Tests.Histories.Serializability;
 

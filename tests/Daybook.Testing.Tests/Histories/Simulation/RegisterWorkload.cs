@@ -1,5 +1,5 @@
-using Daybook.Testing.Histories;
-using Daybook.Testing.Histories.Linearizability;
+using Daybook.Servers.Histories;
+using Daybook.Servers.Histories.Linearizability;
 
 namespace Daybook.Testing.Tests.Histories.Simulation;
 

@@ -1,4 +1,4 @@
-using Daybook.Testing.Histories.Serializability;
+using Daybook.Servers.Histories.Serializability;
 
 namespace Daybook.Testing.Tests.Histories.Simulation;
 
