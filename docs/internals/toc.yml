@@ -29,7 +29,7 @@
   href: benchmarking.md
 - name: Books of earlier releases
   href: ../../tests/Releases/README.md
-- name: APIs of earlier releases
+- name: The API of the last release
   href: ../../tests/Releases/api.md
 - name: Design notes
   href: ../design/README.md

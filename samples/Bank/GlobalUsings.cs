@@ -9,7 +9,6 @@ global using Daybook.Files;
 global using Daybook.Hosting;
 global using Daybook.Orleans;
 global using Daybook.Postgres;
-global using Daybook.Postgres.CommandLine;
 global using Daybook.Projections;
 global using Daybook.Terminals;
 

@@ -5,7 +5,7 @@ namespace Daybook;
 /// <summary>
 /// The main interface to a book (Daybook's event store): sends commands, looks up their outcomes and reads aggregates. It is thread-safe.
 /// </summary>
-public partial interface IDaybook
+public interface IDaybook
 {
     /// <summary>The book's event store, for appending and reading events directly, without handlers.</summary>
     IEventStore Streams { get; }
@@ -48,7 +48,7 @@ public partial interface IDaybook
     ValueTask<Outcome> SendAsync(
         string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options = null,
         CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        throw NotForwarded.By(this);
 
     /// <summary>Gets the recorded outcome of a command.</summary>
     /// <param name="id">The command's id.</param>
@@ -59,7 +59,7 @@ public partial interface IDaybook
     /// <exception cref="DaybookException">A partition that was asked has no owner at the moment (<see cref="ErrorCode.NotOwner"/>,
     /// transient); or, without an aggregate, several commands have that id (<see cref="ErrorCode.CommandIdReused"/>).</exception>
     ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default) =>
-        OlderImplementation.Forward(this, () => OutcomeOfAsync(id, cancellationToken));
+        throw NotForwarded.By(this);
 
     /// <summary>Returns the log positions of an accepted command's events, one for each partition that it wrote to.</summary>
     /// <param name="accepted">The outcome, of any age, even from a retry or from before a restart.</param>
@@ -98,7 +98,7 @@ public partial interface IDaybook
     /// <exception cref="DaybookException">There are more than <c>MaxStreamsPerTransaction</c>, or one cannot be read.</exception>
     ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        throw NotForwarded.By(this);
 
     /// <summary>
     /// Passes a query object to its registered <c>Read</c> method, and returns the result. The method sees a consistent snapshot of the
@@ -110,7 +110,7 @@ public partial interface IDaybook
     /// <returns>What the method returns.</returns>
     /// <exception cref="DaybookException">The query is unknown or fails, or an aggregate that it requires does not exist.</exception>
     ValueTask<TResult> QueryAsync<TResult>(object query, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        throw NotForwarded.By(this);
 
     /// <summary>Reads the states that several aggregates had at a given time.</summary>
     /// <remarks>
@@ -125,7 +125,7 @@ public partial interface IDaybook
     /// <see cref="ErrorCode.Truncated"/>: a state needs events that were deleted.</exception>
     ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        throw NotForwarded.By(this);
 
     /// <summary>
     /// Permanently deletes the records of a partition before an offset. Reading their events then fails with

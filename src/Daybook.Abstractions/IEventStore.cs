@@ -56,8 +56,7 @@ public interface IEventStore
     /// truncated (<see cref="ErrorCode.Truncated"/>), or it lies beyond the head (<see cref="ErrorCode.InvalidArgument"/>,
     /// as for a filter that no event can pass).</exception>
     IAsyncEnumerable<BookEvent> ReadAllAsync(BookPosition? from = null, EventFilter? filter = null,
-        CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        CancellationToken cancellationToken = default);
 
     /// <summary>Reads the events of all streams, then waits for new ones as they become durable.</summary>
     /// <remarks>
@@ -66,8 +65,7 @@ public interface IEventStore
     /// </remarks>
     /// <inheritdoc cref="ReadAllAsync"/>
     IAsyncEnumerable<BookEvent> SubscribeAsync(BookPosition? from = null, EventFilter? filter = null,
-        CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Joins a named subscription and receives its events, as in a consumer group. The book stores the subscription's progress.
@@ -95,26 +93,22 @@ public interface IEventStore
     /// </code>
     /// </example>
     IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
-        string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default);
 
     /// <summary>Lists the events that a named subscription has parked (set aside after a failure), oldest first.</summary>
-    ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+    ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>Retries an event that a named subscription set aside after a failure, by delivering it to one subscriber again.</summary>
     /// <remarks>The event arrives in about a second. <see cref="ParkedAsync"/> lists it until it is acknowledged.</remarks>
     /// <param name="parked">The parked event. If it is no longer parked, the call does nothing.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+    ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Removes an event from a named subscription's list of failed events, without retrying it. The event stays in its stream.
     /// </summary>
     /// <inheritdoc cref="ReplayAsync"/>
-    ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+    ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Lists the streams in a category, such as <c>account</c> for <c>account/alice</c>, each with its version and last event time.
@@ -124,12 +118,10 @@ public interface IEventStore
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: a partition has no owner, or got another one meanwhile in a
     /// book below level 0.3.0; list them again.</exception>
-    IAsyncEnumerable<StreamSummary> StreamsAsync(string category, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+    IAsyncEnumerable<StreamSummary> StreamsAsync(string category, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the book's current end position. Subscribe from it to receive only new events.</summary>
-    ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+    ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default);
 }
 
 /// <summary>A serialized event to append directly to the event store.</summary>

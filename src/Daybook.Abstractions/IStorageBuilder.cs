@@ -3,7 +3,6 @@ using Daybook.Coordination;
 using Daybook.Ledgers;
 using Daybook.Projections;
 using Daybook.Scheduling;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -13,7 +12,7 @@ namespace Daybook;
 /// It lets providers extend a book's builder without depending on the engine. It selects the stores for ledgers, coordination records and
 /// read models. Each choice replaces the previous one, and nothing is opened until the book is.
 /// </remarks>
-public partial interface IStorageBuilder
+public interface IStorageBuilder
 {
     /// <summary>The scheduler that runs the book's background work; by default, the thread pool.</summary>
     /// <remarks>Storage providers should read it when they open, because it may be set after they are registered.</remarks>
@@ -34,7 +33,7 @@ public partial interface IStorageBuilder
     /// <see cref="ErrorCode.InvalidArgument"/> if there is no container or the lookup fails.</returns>
     [Experimental("DAYBOOK900")]
     Func<TService> FromServices<TService>(Func<IServiceProvider, TService> find)
-        where TService : class => throw OlderImplementation.Lacks(this);
+        where TService : class;
 
     /// <summary>Sets the store for the book's ledgers, the append-only logs that hold its events.</summary>
     /// <remarks>A disposable store is disposed with the book.</remarks>
@@ -62,8 +61,5 @@ public partial interface IStorageBuilder
     /// <see cref="DaybookException"/> that names what to choose when the sink is of another kind.</param>
     void AddProjectionWriter<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TProjection>(
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
-        where TProjection : class =>
-        AddProjectionWriter((sink, services) => open(sink, services is null
-            ? Activator.CreateInstance<TProjection>()
-            : ActivatorUtilities.GetServiceOrCreateInstance<TProjection>(services)));
+        where TProjection : class;
 }

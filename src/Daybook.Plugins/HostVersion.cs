@@ -2,10 +2,12 @@ using System.Reflection;
 
 namespace Daybook.Plugins;
 
-/// <summary>The version of Daybook in this process. It runs plugins written for itself or for any earlier version.</summary>
+/// <summary>The version of Daybook in this process. It refuses plugins that need a later one.</summary>
 internal static class HostVersion
 {
     private static readonly AssemblyName s_contracts = typeof(IPlugin).Assembly.GetName();
+
+    public static Version Value => s_contracts.Version!;
 
     /// <summary>Checks the version that a manifest asks for.</summary>
     /// <returns>Null if the host is recent enough.</returns>

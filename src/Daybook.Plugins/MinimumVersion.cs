@@ -5,7 +5,7 @@ namespace Daybook.Plugins;
 
 /// <summary>
 /// The oldest version of Daybook that a plugin needs: <c>0.2</c>, or the start of a range such as <c>[0.1,0.2)</c>. The end of a range
-/// has no effect, because every release keeps the API of all earlier ones.
+/// has no effect, because <see cref="RemovedApi"/> checks what the plugin really uses.
 /// </summary>
 [JsonConverter(typeof(Converter))]
 internal sealed record MinimumVersion(Version Value)

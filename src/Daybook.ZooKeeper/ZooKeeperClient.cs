@@ -145,7 +145,7 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
                 }
                 catch (ZooKeeperException e) when (e.Error == ZooKeeperError.Throttled && pause < TimeSpan.FromSeconds(10))
                 {
-                    await Scheduler.DelayAsync(pause * (0.5 + _options.NewRandom().NextDouble()), _options.Time,
+                    await Scheduler.DelayAsync(pause * (0.5 + _options.Scheduler.NewRandom().NextDouble()), _options.Time,
                         cancellationToken).ConfigureAwait(false);
                 }
             }

@@ -2,8 +2,6 @@ using Daybook.Projections;
 
 namespace Daybook.Compatibility.Tests;
 
-// The domain of the first example in the README of 0.1.0-preview, unchanged.
-
 [EventType("opened.v1")] public sealed record Opened(string Currency);
 [EventType("moved.v1")] public sealed record Moved(decimal Amount);
 public sealed record Open(string Account, string Currency);
@@ -22,16 +20,14 @@ public static class AccountHandlers
 
     public static Decision Handle(Transfer c, Account from, Account to) => from.Balance < c.Amount
         ? Decision.Reject("insufficient-funds")
-        : Decision.Emit(c.From, new Moved(-c.Amount)).And(c.To, new Moved(c.Amount));
+        : Decision.On(c.From).Emit(new Moved(-c.Amount)).On(c.To).Emit(new Moved(c.Amount));
 }
-
-// What the tests add to it.
 
 public sealed record Deposit(string Into, decimal Amount);
 
 public static class DepositHandlers
 {
-    public static Decision Handle(Deposit c, [KeyedBy(property: nameof(Deposit.Into))] Account account) =>
+    public static Decision Handle(Deposit c, [KeyedBy(nameof(Deposit.Into))] Account account) =>
         Decision.Emit(new Moved(c.Amount));
 }
 

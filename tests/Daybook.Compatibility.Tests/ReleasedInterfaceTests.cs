@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Builder;
 
 namespace Daybook.Compatibility.Tests;
 
-/// <summary>The command lines and HTTP routes of every release still exist. Bank.Tests checks those of the Bank.</summary>
+/// <summary>The command lines and HTTP routes of the last release still exist. Bank.Tests checks those of the Bank.</summary>
 public sealed class ReleasedInterfaceTests
 {
     [Fact]

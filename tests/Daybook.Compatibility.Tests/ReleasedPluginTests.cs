@@ -1,9 +1,8 @@
-using System.Reflection;
 using Daybook.Plugins;
 
 namespace Daybook.Compatibility.Tests;
 
-/// <summary>The binaries of tests/Releases/StockPlugin.cs, as compiled against each release that has plugins.</summary>
+/// <summary>The binaries of tests/Releases/StockPlugin.cs, as compiled against earlier releases.</summary>
 public sealed class ReleasedPluginTests
 {
     public static TheoryData<string> Releases =>
@@ -28,13 +27,17 @@ public sealed class ReleasedPluginTests
     }
 
     [Fact]
-    public void First_plugin_is_older_than_this_version_and_its_range_ends_before_it()
+    public async Task Plugin_that_uses_a_removed_member_is_refused_with_the_remedy()
     {
-        var folder = Path.Combine(PluginsOf("0.1.0"), "stock");
-        var references = Assembly.Load(File.ReadAllBytes(Path.Combine(folder, "Stock.dll"))).GetReferencedAssemblies();
+        var folder = Checkout.PathOf("tests", "Releases", "0.6.0", "outdated-plugin");
 
-        Assert.Equal(new Version(0, 1, 0, 0), references.Single(reference => reference.Name == "Daybook.Abstractions").Version);
-        Assert.Contains("\"[0.1,0.2)\"", File.ReadAllText(Path.Combine(folder, "plugin.json")), StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<DaybookException>(
+            async () => await new DaybookBuilder().UseMemory().AddPlugins(folder).OpenAsync());
+
+        Assert.Equal(ErrorCode.InvalidArgument, refusal.Code);
+        Assert.Contains("no longer has: a constructor of KeyedByAttribute, Decision.Emit, TransactionId.get_Home.",
+            refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("'daybook plugins record replace FOLDER'", refusal.Message, StringComparison.Ordinal);
     }
 
     private static string PluginsOf(string release) => Checkout.PathOf("tests", "Releases", release, "api", "plugins");

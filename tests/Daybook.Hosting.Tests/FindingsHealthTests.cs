@@ -40,7 +40,7 @@ public sealed class FindingsHealthTests
         await ExpectDegradedAsync(host, "unique values", "have the same [Unique] Name");
 
         await NameAsync(host, "2", "Bob");
-        Assert.Empty((await host.Book.BackfillUniqueValuesAsync()).Conflicts);
+        Assert.Empty((await host.Book.Admin.BackfillUniqueValuesAsync()).Conflicts);
         Assert.Equal(HealthStatus.Healthy, (await host.HealthAsync("progress")).Status);
     }
 

@@ -19,7 +19,7 @@ public sealed partial class AreaTests
     {
         var drawn = Arrows.SelectMany(arrows => arrows.Append(arrows.Key)).Distinct();
 
-        Assert.Equal(FolderUses.Of(Core).Keys.Where(folder => folder != "Compatibility").Order(), drawn.Order());
+        Assert.Equal(FolderUses.Of(Core).Keys.Order(), drawn.Order());
     }
 
     [Fact]
@@ -27,7 +27,6 @@ public sealed partial class AreaTests
     {
         Repository.ExpectNone(
             from area in FolderUses.Of(Core)
-            where area.Key != "Compatibility"
             from use in area.Value
             where !FolderUses.Reaches(name => Arrows[name], area.Key, use.Key)
             select $"{area.Key} → {use.Key}: {use.Value}",

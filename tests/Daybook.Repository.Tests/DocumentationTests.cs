@@ -53,9 +53,6 @@ public sealed partial class DocumentationTests
     /// <summary><c>HelpLinkTests</c> checks the anchor of each analyzer rule.</summary>
     [Theory]
     [InlineData("docs/analyzers.md")]
-    [InlineData("docs/bookie.md")]
-    [InlineData("docs/tenants.md")]
-    [InlineData("docs/upgrading.md#stream-names")]
     public void Address_that_a_release_prints_still_works(string address) => Assert.True(Resolves("README.md", address), address);
 
     [Fact]

@@ -66,7 +66,7 @@ internal static class FolderUses
                     continue;
                 // forwarders and features add to a type without moving it
                 var to = type.DeclaringSyntaxReferences.Select(part => FolderOf(project, part.SyntaxTree))
-                    .MinBy(folder => folder is "Compatibility" or "Features")!;
+                    .MinBy(folder => folder is "Features")!;
                 if (to != from)
                     used[to] = $"{type.Name} in {Path.GetFileName(tree.FilePath)}";
             }

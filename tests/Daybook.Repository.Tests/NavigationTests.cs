@@ -6,7 +6,7 @@ namespace Daybook.Repository.Tests;
 public sealed partial class NavigationTests
 {
     /// <summary>The front page, and the pointers at addresses that releases print.</summary>
-    private static readonly string[] s_unlisted = ["docs/index.md", "docs/bookie.md", "docs/tenants.md", "docs/upgrading.md"];
+    private static readonly string[] s_unlisted = ["docs/index.md"];
 
     private static IEnumerable<string> Navigation => Repository.Files("docs", "toc.yml").SelectMany(toc => Targets(toc, Entry()));
 

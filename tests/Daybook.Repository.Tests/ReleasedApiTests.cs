@@ -33,7 +33,7 @@ public sealed class ReleasedApiTests
             from suppression in XDocument.Parse(Repository.Read(file)).Descendants("Suppression")
             where suppression.Element("Target") is null || suppression.FirstNode is not XComment
             select $"{file}: {suppression.Value}",
-            "Restore the member. If it cannot coexist with the API of another release, begin the suppression with a comment on why.");
+            "Restore the member, or begin its suppression with a comment that gives the reason and the replacement.");
     }
 
     [Theory, MemberData(nameof(Releases))]

@@ -29,6 +29,6 @@ public sealed partial class SafeLoggerTests
     [GeneratedRegex(@"ILogger<\w+>\?? (?<name>\w+)|(?<resolved>ILoggerFactory[>()?]+)?\.CreateLogger\b")]
     private static partial Regex Entry();
 
-    [GeneratedRegex(@"/Daybook\.Templates/|/Compatibility/|/SafeLoggerFactory\.cs")]
+    [GeneratedRegex(@"/Daybook\.Templates/|/SafeLoggerFactory\.cs")]
     private static partial Regex Exempt();
 }

@@ -33,8 +33,7 @@ internal static class SourceBreaks
             yield return "'init' has changed";
         foreach (var (a, b) in old.Parameters.Zip(now.Parameters))
         {
-            // A forwarder has no defaults: calls that omit its arguments bind to the overload that it forwards to.
-            if (a.IsOptional && !b.IsOptional && !IsForwarder(now))
+            if (a.IsOptional && !b.IsOptional)
                 yield return $"'{a.Name}' is no longer optional";
             if (a.IsParams && !b.IsParams)
                 yield return $"'{a.Name}' is no longer params";
@@ -52,7 +51,4 @@ internal static class SourceBreaks
 
     private static bool IsUnimplemented(ISymbol member, INamedTypeSymbol type) =>
         member.IsAbstract && type.FindImplementationForInterfaceMember(member) is null;
-
-    private static bool IsForwarder(ISymbol member) =>
-        member.GetAttributes().Any(attribute => attribute.AttributeClass?.Name == "OverloadResolutionPriorityAttribute");
 }

@@ -22,7 +22,7 @@ public sealed partial class TextTests
         "src/Daybook.Core/Consumers/Projections/Supervision/SpareThreads.cs", "src/Daybook.Abstractions/Diagnostics/SafeMeter.cs",
         "src/Daybook.Abstractions/Diagnostics/SafeActivitySource.cs", "src/Daybook.Abstractions/Files/FileRetry.cs",
         "src/Daybook.Abstractions/Files/DiskSize.cs", "src/Daybook.Core/Providers/Files/PhysicalFileSystem.cs",
-        "src/Daybook.Core/Providers/Files/ReadOnlyFileSystem.cs", "src/Daybook.Embedded/Compatibility/PhysicalFileSystem.cs",
+        "src/Daybook.Core/Providers/Files/ReadOnlyFileSystem.cs",
         "src/Daybook.EntityFrameworkCore/Outbox/RelayContexts.cs", "src/Daybook.Abstractions/Buffers/BufferPool.cs",
     ];
 

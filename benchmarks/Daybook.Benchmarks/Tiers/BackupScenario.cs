@@ -27,7 +27,7 @@ internal sealed class BackupScenario : IScenario
     private static async Task MeasureAsync(string which, Book book, long events, string folder, BenchmarkArguments arguments)
     {
         var clock = Stopwatch.StartNew();
-        var backup = await book.BackUpAsync(Under.Folder(Path.Combine(folder, "backups")));
+        var backup = await book.Admin.BackUpAsync(Under.Folder(Path.Combine(folder, "backups")));
         var seconds = clock.Elapsed.TotalSeconds;
         new Report("backup", arguments.Json).Add("which", which).Add("events", events).Add("copied_mib", backup.CopiedBytes / 1048576.0)
             .Add("seconds", seconds).Add("ops_per_s", events / seconds).Print();

@@ -24,7 +24,7 @@ internal sealed class PromoteScenario : IScenario
             await Filling.RunAsync(book, events, streams: 100_000);
             await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts);
             var clock = Stopwatch.StartNew();
-            var promoting = book.PromoteAsync(Book().UseBookKeeper(bookies.ConnectString)).AsTask();
+            var promoting = book.Admin.PromoteAsync(Book().UseBookKeeper(bookies.ConnectString)).AsTask();
             while (await TryAsync(book))
                 answered = Stopwatch.GetTimestamp();
             await promoting;

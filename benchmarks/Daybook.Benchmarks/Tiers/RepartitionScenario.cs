@@ -23,7 +23,7 @@ internal sealed class RepartitionScenario : IScenario
             await Filling.RunAsync(book, events, streams: 100_000);
             await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts);
             var clock = Stopwatch.StartNew();
-            var repartitioning = book.RepartitionAsync(Book("new", after), after).AsTask();
+            var repartitioning = book.Admin.RepartitionAsync(Book("new", after), after).AsTask();
             while (await PromoteScenario.TryAsync(book))
                 answered = Stopwatch.GetTimestamp();
             await repartitioning;

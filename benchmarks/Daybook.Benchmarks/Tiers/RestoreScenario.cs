@@ -15,7 +15,7 @@ internal sealed class RestoreScenario : IScenario
         await using (var book = await BenchmarkBook.OpenAsync(Path.Combine(folder, "book"), arguments, BackupScenario.Smaller))
         {
             await Filling.RunAsync(book, events, BackupScenario.Streams);
-            await book.BackUpAsync(under);
+            await book.Admin.BackUpAsync(under);
         }
         Directory.Delete(Path.Combine(folder, "book"), recursive: true);
         foreach (var shares in new[] { true, false })

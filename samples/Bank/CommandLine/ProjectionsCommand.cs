@@ -26,7 +26,7 @@ internal static class ProjectionsCommand
                 return 2;
             }
             var database = new PostgresProjectionOptions { ConnectionString = postgres, Schema = schema };
-            return await ProjectionCommands.RunAsync(words.GetValue(operation) ?? [], database, output, error, cancellationToken: token);
+            return await ProjectionCommands.RunAsync(words.GetValue(operation) ?? [], database, output, error, token);
         });
         return command;
     }

@@ -17,7 +17,7 @@ namespace Daybook;
 /// partition.
 /// </param>
 [StructLayout(LayoutKind.Sequential, Pack = 4)] // 20 bytes, so that a message's partition fits beside it
-public readonly partial record struct TransactionId(PartitionId Coordinator, Epoch CoordinatorEpoch, long Number)
+public readonly record struct TransactionId(PartitionId Coordinator, Epoch CoordinatorEpoch, long Number)
 {
     /// <inheritdoc/>
     public override string ToString() => $"{Coordinator.Value}.{CoordinatorEpoch.Value}.{Number}";

@@ -8,7 +8,7 @@ namespace Daybook.Ledgers;
 /// permanently. The same holds for an append in flight that fails with <see cref="ErrorCode.LedgerFenced"/>, immediately or later. After
 /// any failed append, all of the writer's pending and later appends fail too.
 /// </remarks>
-public partial interface ILedgerStore
+public interface ILedgerStore
 {
     /// <summary>The maximum size of one ledger entry, in bytes.</summary>
     int MaxEntryBytes { get; }
@@ -28,8 +28,7 @@ public partial interface ILedgerStore
     /// <param name="metadata">Immutable metadata to store with the ledger, at most 1,024 bytes. The store copies it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.TooLarge"/> for metadata beyond the limit.</exception>
-    ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
-        OlderImplementation.Forward(this, () => CreateAsync(cancellationToken));
+    ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Creates a ledger with the given id and returns its writer. Daybook calls it to restore a book or move it to another store.

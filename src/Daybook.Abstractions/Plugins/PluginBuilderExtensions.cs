@@ -13,7 +13,7 @@ public static class PluginBuilderExtensions
         where TNew : class
     {
         ArgumentNullException.ThrowIfNull(book);
-        return (book as IContextUpcasts ?? throw OlderImplementation.Lacks(book)).Add(upcast);
+        return (book as IContextUpcasts ?? throw NotForwarded.By(book)).Add(upcast);
     }
 }
 

@@ -43,7 +43,7 @@ public interface IProjections
     /// </exception>
     [OverloadResolutionPriority(-1)]
     ValueTask WaitForAsync(string projection, Outcome outcome, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        throw NotForwarded.By(this);
 
     /// <summary>
     /// Waits up to a few seconds for a projection's read model to be ready for queries, and throws a <see cref="DaybookException"/> if it
@@ -56,7 +56,7 @@ public interface IProjections
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up yet.
     /// <see cref="ErrorCode.UnknownType"/>: this process has no projection of that name.</exception>
     ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        throw NotForwarded.By(this);
 
     /// <summary>Resumes a projection that a failure has stopped in the given partition, by retrying the failed event.</summary>
     /// <remarks>This applies to every parked build of the projection. It parks again if the event still fails.</remarks>
@@ -85,11 +85,11 @@ public interface IProjections
     /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is a reaction, or belongs to the engine.</exception>
     ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        throw NotForwarded.By(this);
 
     /// <summary>Stops reporting that a read model got its events out of order. It does not correct the read model.</summary>
     /// <remarks>The book records this for the current build only. It clears <see cref="ProjectionStatus.IsOutOfOrder"/>.</remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the build has its order.</exception>
     ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+        throw NotForwarded.By(this);
 }

@@ -33,15 +33,6 @@ public abstract class Scheduler
     /// <remarks>The scheduler supplies it because a repeatable run needs both the same order of work and the same random numbers.</remarks>
     public virtual Random NewRandom() => new();
 
-    /// <summary>The same for options that have their own <see cref="Random"/>, which then provides the seed.</summary>
-    internal Random NewRandom(Random? seeds)
-    {
-        if (seeds is null)
-            return NewRandom();
-        lock (seeds)
-            return new Random(seeds.Next());
-    }
-
     /// <summary>Creates a random <c>Guid</c>. Unlike <c>Guid.NewGuid</c>, it gives repeatable values in a simulation.</summary>
     public Guid NewId()
     {

@@ -89,5 +89,5 @@ internal sealed class BookieLink(
         }
     }
 
-    private TimeSpan Pause(int failures) => s_backoff.After(failures, context.Options.NewRandom().NextDouble());
+    private TimeSpan Pause(int failures) => s_backoff.After(failures, context.Options.Scheduler.NewRandom().NextDouble());
 }

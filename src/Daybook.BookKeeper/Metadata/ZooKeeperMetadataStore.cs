@@ -47,7 +47,7 @@ internal sealed class ZooKeeperMetadataStore : ILedgerMetadataStore
             var ledger = await _ids.NextAsync(cancellationToken).ConfigureAwait(false);
             if (ledger.Value <= _passed.Last)
                 continue; // it was made up before those were used up
-            var metadata = template with { Ledger = ledger, CreationToken = _options.NewRandom().NextInt64(1, long.MaxValue) };
+            var metadata = template with { Ledger = ledger, CreationToken = _options.Scheduler.NewRandom().NextInt64(1, long.MaxValue) };
             if (await _creation.RunAsync(metadata, cancellationToken).ConfigureAwait(false) is { } created)
                 return created;
         }
@@ -55,7 +55,7 @@ internal sealed class ZooKeeperMetadataStore : ILedgerMetadataStore
 
     public async ValueTask<VersionedMetadata> CreateAtAsync(LedgerMetadata metadata, CancellationToken cancellationToken = default)
     {
-        metadata = metadata with { CreationToken = _options.NewRandom().NextInt64(1, long.MaxValue) };
+        metadata = metadata with { CreationToken = _options.Scheduler.NewRandom().NextInt64(1, long.MaxValue) };
         return await _creation.RunAsync(metadata, cancellationToken).ConfigureAwait(false)
             ?? throw new BookKeeperException(BookKeeperError.LedgerExists, "another client has already created it", metadata.Ledger);
     }

@@ -8,7 +8,7 @@ namespace Daybook.BookKeeper;
 
 /// <summary>Options for the BookKeeper client.</summary>
 /// <param name="ZooKeeper">The connection options for the cluster's ZooKeeper.</param>
-public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
+public sealed record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
 {
     /// <summary>The ZooKeeper path under which ledger metadata is stored. Default <c>/ledgers</c>.</summary>
     public string LedgersRoot { get; init; } = "/ledgers";

@@ -24,7 +24,7 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     private readonly ConditionLog<BookieId> _failing = new(options.Time);
 
     /// <summary>The tool sets it once it has read the book's policy, before it writes.</summary>
-    public IEnsemblePlacement Policy { get; set; } = options.Placement ?? new SpreadPlacement(options.NewRandom());
+    public IEnsemblePlacement Policy { get; set; } = options.Placement ?? new SpreadPlacement(options.Scheduler.NewRandom());
 
     public RackQuorum? NewRackQuorum(QuorumSizes sizes) =>
         Policy is RackAwarePlacement { AcksSpanRacks: true } racks ? new(Math.Min(racks.MinRacks, sizes.Write), racks.FindRack) : null;

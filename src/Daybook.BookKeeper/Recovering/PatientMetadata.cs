@@ -43,7 +43,7 @@ internal sealed class PatientMetadata(ClientServices services)
             }
             catch (BookKeeperException e) when (e.Error == BookKeeperError.MetadataUnavailable && attempt < Tries)
             {
-                var pause = s_backoff.After(attempt, services.Options.NewRandom().NextDouble());
+                var pause = s_backoff.After(attempt, services.Options.Scheduler.NewRandom().NextDouble());
                 await services.Scheduler.DelayAsync(pause, services.Time, cancellationToken).ConfigureAwait(false);
             }
         }

@@ -17,7 +17,7 @@ namespace Daybook;
 /// <remarks>
 /// The process owns all partitions, or stands by while another process does. In a cluster of silos, it owns some of them.
 /// </remarks>
-public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsyncDisposable
+public sealed class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsyncDisposable
 {
     private static readonly TimeSpan s_drain = TimeSpan.FromSeconds(1);
 

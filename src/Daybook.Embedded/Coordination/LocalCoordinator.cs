@@ -15,7 +15,7 @@ namespace Daybook.Embedded.Coordination;
 /// All records are in one file. A failed write leaves its content unknown, so the coordinator rereads and rewrites it before the next
 /// operation.
 /// </remarks>
-public sealed partial class LocalCoordinator
+public sealed class LocalCoordinator
     : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, ILevelAwareCoordinator, IPurgingStore, IAsyncDisposable
 {
     private readonly CoordinationStore _store;

@@ -15,7 +15,7 @@ namespace Daybook.Embedded.Store;
 /// <para>The store stops after a failed write or flush. Operations in flight fail with <see cref="InDoubtException"/>, and later changes
 /// with <see cref="ErrorCode.StoreFailed"/>. Reopen the folder to find out what was stored. Acknowledged entries stay readable.</para>
 /// </remarks>
-public sealed partial class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IAsyncDisposable
+public sealed class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, IHasJobs, IAsyncDisposable
 {
     /// <summary>1: as first released. 2: ledgers carry metadata, a clean end leaves the file CLEAN.</summary>
     internal const int FormatVersion = 2;

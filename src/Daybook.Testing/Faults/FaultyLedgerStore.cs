@@ -11,7 +11,7 @@ namespace Daybook.Testing.Faults;
 /// </remarks>
 /// <param name="inner">The store to wrap.</param>
 /// <param name="scheduler">The scheduler that runs the continuations of held appends, or null for the thread pool.</param>
-public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore, IPurgingStore
+public sealed class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore, IPurgingStore
 {
     private readonly HeldAppends _held = new(scheduler ?? Scheduler.ThreadPool);
     private readonly ConcurrentDictionary<LedgerId, LedgerFaults> _faults = [];

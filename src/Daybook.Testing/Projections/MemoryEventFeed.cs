@@ -11,7 +11,7 @@ namespace Daybook.Testing.Projections;
 /// <param name="partition">The partition.</param>
 /// <param name="epoch">The epoch of its owner; default 1.</param>
 /// <param name="scheduler">The scheduler that resumes waiting readers, or null for the thread pool.</param>
-public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 1, Scheduler? scheduler = null) : IEventFeed
+public sealed class MemoryEventFeed(PartitionId partition, long epoch = 1, Scheduler? scheduler = null) : IEventFeed
 {
     private static readonly ConditionalWeakTable<RecordedEvent, object> Bodies = [];
 

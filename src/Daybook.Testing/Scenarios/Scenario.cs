@@ -12,7 +12,7 @@ namespace Daybook.Testing.Scenarios;
 ///     .UnderFaults(seeds: 1000);
 /// </code>
 /// </summary>
-public sealed partial class Scenario
+public sealed class Scenario
 {
     private readonly Action<DaybookBuilder> _configure;
     private readonly IReadOnlyList<ScenarioStep> _before;

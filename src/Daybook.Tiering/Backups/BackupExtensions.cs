@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Daybook.Diagnostics;
 using Daybook.Tiering.Backups;
 using Daybook.Tiering.Copies;
@@ -9,19 +8,8 @@ namespace Daybook.Tiering;
 /// <summary>Extension methods that back up books and restore backups as new books.</summary>
 public static class BackupExtensions
 {
-    /// <summary>
-    /// Backs up a running book. The backup contains everything acknowledged before the call, and only whole transactions. Ledgers from
-    /// earlier backups of the book are not copied again. It includes the progress of reactions, but no read models.
-    /// </summary>
-    /// <param name="book">The book, in any process that has opened it, including a standby.</param>
-    /// <param name="under">Where the backup goes.</param>
-    /// <param name="cancellationToken">Stops it; earlier backups are not affected.</param>
-    /// <exception cref="DaybookException">
-    /// The under-store or the store of the book failed; the message names what and where. The backup is then incomplete and cannot be
-    /// restored. Back up again. <see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos, and has no access to ledgers.
-    /// </exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static async ValueTask<Backup> BackUpAsync(this IDaybook book, IUnderStore under, CancellationToken cancellationToken = default)
+    /// <inheritdoc cref="TieringAdminExtensions.BackUpAsync"/>
+    internal static async ValueTask<Backup> BackUpAsync(this IDaybook book, IUnderStore under, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(under);
         var hosted = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Daybook.Core.Log;
 using Daybook.Subjects;
 using Daybook.Tiering.Progress;
@@ -6,28 +5,10 @@ using Daybook.Tiering.Progress;
 namespace Daybook.Tiering;
 
 /// <summary>Extension methods that move a book to different storage, such as from a local folder to PostgreSQL or BookKeeper.</summary>
-public static class PromotionExtensions
+internal static class PromotionExtensions
 {
-    /// <summary>
-    /// Moves a book from a folder or from PostgreSQL to other stores, such as those of <c>UsePostgres</c> or <c>UseBookKeeper</c>. It keeps
-    /// serving while its ledgers are copied, and is closed for the last of them. Then open it with <paramref name="target"/>. It is the
-    /// same book: positions, outcomes of commands, subscriptions and the progress of reactions stay, and read models in PostgreSQL
-    /// continue.
-    /// </summary>
-    /// <remarks>
-    /// On PostgreSQL, other processes may own partitions. They lose them permanently when the book has moved, and get them back when this
-    /// fails. The keys of personal data are copied to a target in PostgreSQL, unless either side has called <c>UseSubjectKeys</c>.
-    /// </remarks>
-    /// <param name="book">The book. It is closed when the task completes, even if it fails after the partitions have stopped.</param>
-    /// <param name="target">Chooses the new stores, which have no book yet.</param>
-    /// <param name="cancellationToken">Stops it. The book stays where it is.</param>
-    /// <exception cref="DaybookException">
-    /// <see cref="ErrorCode.InvalidArgument"/>: there is a book in the new stores, or this one is on BookKeeper. Any other: a store failed.
-    /// After every failure the book is where it was. If the target is PostgreSQL or BookKeeper, call this again; for other targets, first
-    /// delete the partial copy.
-    /// </exception>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static async ValueTask PromoteAsync(this IDaybook book, DaybookBuilder target, CancellationToken cancellationToken = default)
+    /// <inheritdoc cref="TieringAdminExtensions.PromoteAsync"/>
+    internal static async ValueTask PromoteAsync(this IDaybook book, DaybookBuilder target, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(target);
         var leaving = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);

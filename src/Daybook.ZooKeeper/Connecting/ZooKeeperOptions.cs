@@ -7,7 +7,7 @@ namespace Daybook.ZooKeeper;
 
 /// <summary>Options for the ZooKeeper connection and session.</summary>
 /// <param name="ConnectString">The servers, as in <c>host1:2181,host2:2181/chroot</c>. They are tried in random order.</param>
-public sealed partial record ZooKeeperOptions(string ConnectString)
+public sealed record ZooKeeperOptions(string ConnectString)
 {
     /// <summary>
     /// How long a session survives without a heartbeat. When it expires, other clients can acquire its leases (locks). Default 10 s. The

@@ -37,7 +37,7 @@ internal sealed class Session : IAsyncDisposable
         (_options, Servers, _log) = (options, servers, log);
         _states = new SessionStates(options.Scheduler, _ended);
         _established = new Promise<bool>(options.Scheduler);
-        _random = options.NewRandom();
+        _random = options.Scheduler.NewRandom();
         _hosts = new HostRing(servers.Hosts, _random);
         _started = options.Time.GetTimestamp();
         Clock = new SessionClock(options.Time);

@@ -31,12 +31,15 @@ public enum WatchEventType
 public sealed record WatchEvent(WatchEventType Type, string Path);
 
 /// <summary>The result of a read, with a task that completes when the value next changes.</summary>
-public sealed partial record Watched<T>
+public sealed record Watched<T>
 {
-    private readonly OneShotWatch? _watch;
-    private readonly Task<WatchEvent>? _given;
+    private readonly OneShotWatch _watch;
 
-    internal Watched(T value, OneShotWatch watch) => (Value, _watch) = (value, watch);
+    internal Watched(T value, OneShotWatch watch)
+    {
+        Value = value;
+        _watch = watch;
+    }
 
     /// <summary>The value that was read.</summary>
     public T Value { get; init; }
@@ -45,5 +48,5 @@ public sealed partial record Watched<T>
     /// A task that completes at the first change after the read, including a change made while the client was disconnected. It fails with
     /// <see cref="ZooKeeperError.SessionExpired"/> when the session ends.
     /// </summary>
-    public Task<WatchEvent> Changed { get => _watch?.Changed ?? _given!; init => (_watch, _given) = (null, value); }
+    public Task<WatchEvent> Changed => _watch.Changed;
 }

@@ -90,7 +90,7 @@ public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : I
         Assert.Equal(new Seat("t-fired", null, "expired→"), await SeatAsync("fired"));
         Assert.Equal(new Seat("t-bought", "Ann", "bought→"), await SeatAsync("bought"));
         if (!withCopies)
-            Assert.Empty((await book.BackfillUniqueValuesAsync()).Conflicts);
+            Assert.Empty((await book.Admin.BackfillUniqueValuesAsync()).Conflicts);
         var twice = await book.SendAsync(new Hold("other", "t-bought", "Bob", 1), new CommandId(Guid.NewGuid()));
         Assert.Equal("ticket-taken", Assert.IsType<Outcome.Rejected>(twice).Reason);
 

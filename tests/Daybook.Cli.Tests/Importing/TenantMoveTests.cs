@@ -99,7 +99,7 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
         await using (var used = await At("book", 1).AddReaction<Welcome>().OpenAsync(services))
         {
             await FillAsync(used, "west");
-            await used.BackfillUniqueValuesAsync();
+            await used.Admin.BackfillUniqueValuesAsync();
         }
         await ExpectAsync(0, "Wrote", ["export", "--book", clubs["tenant"], "--tenant", "north", .. Files]);
 
@@ -167,7 +167,7 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
         Assert.Equal(new Member(null, " cy+ann"), (await north.ReadAsync<Member>("cy")).State);
         Assert.Equal(withErasure ? book.Partitions.Count : 0, await book.Streams.ReadAllAsync()
             .CountAsync(e => e.Recorded is { Type: "daybook.data-subject-forgotten.v1", Metadata.Tenant: "north" }));
-        Assert.Empty((await book.BackfillUniqueValuesAsync()).Conflicts);
+        Assert.Empty((await book.Admin.BackfillUniqueValuesAsync()).Conflicts);
         var twice = await north.SendAsync(new Join("dan", "bob@example.org"), new CommandId(Guid.NewGuid()));
         Assert.Equal("email-taken", Assert.IsType<Outcome.Rejected>(twice).Reason);
         await SendAsync(north, new Join("eve", "cy@example.org"));

@@ -18,7 +18,7 @@ internal static class ReleasedLists
         Assert.True(lists.Count > 0, $"No release has a list {file}.");
         var breaks = lists.SelectMany(list => Breaks(File.ReadAllLines(list.Path), current).Select(line => $"{list.Release}: {line}"));
         Assert.True(!breaks.Any(),
-            $"Scripts and clients written for a release must keep working. Restore these, hidden if you like:\n  {string.Join("\n  ", breaks)}");
+            $"Scripts and clients written for a release must keep working. Restore these:\n  {string.Join("\n  ", breaks)}");
     }
 
     public static IEnumerable<string> Breaks(string[] released, string[] current) =>

@@ -248,7 +248,7 @@ public sealed class ProgressTests
         await book.OrderAsync(2);
         var refused = await Assert.ThrowsAsync<DaybookException>(book.SettleAsync);
         Assert.Matches("'charge' has not handled .* from offset 1 ", refused.Message);
-        await book.Book.RetireReactionAsync("charge");
+        await book.Book.Admin.RetireReactionAsync("charge");
         await book.SettleAsync();
 
         await book.OpenAsync();
@@ -274,7 +274,7 @@ public sealed class ProgressTests
     public void Running_or_unknown_reaction_cannot_be_retired(string name, ErrorCode code) => ProgressBook.Run(async book =>
     {
         await book.OpenAsync();
-        Assert.Equal(code, (await Assert.ThrowsAsync<DaybookException>(() => book.Book.RetireReactionAsync(name).AsTask())).Code);
+        Assert.Equal(code, (await Assert.ThrowsAsync<DaybookException>(() => book.Book.Admin.RetireReactionAsync(name).AsTask())).Code);
     });
 
     private static async Task<ProgressState> ReadAsync(ProgressBook book) =>

@@ -44,7 +44,7 @@ public sealed partial class FormatSixTests
     {
         var stores = await StoredAsync();
         await using var book = await stores.OpenAsync();
-        await book.BackfillUniqueValuesAsync();
+        await book.Admin.BackfillUniqueValuesAsync();
         Assert.Equal([Claim], await ClaimsAsync(stores));
         Assert.IsType<Outcome.Rejected>(await book.Send(new Join("bob", Email)));
     }

@@ -18,7 +18,7 @@ public sealed class MissingKeyTests
         {
             foreach (var customer in customers)
                 await book.Send(new Register(customer, "Ann", "Bonn"));
-            Assert.Empty(await book.FindMissingSubjectKeysAsync());
+            Assert.Empty(await book.Admin.FindMissingSubjectKeysAsync());
         }
         using var log = new LogLines();
         var refused = await Assert.ThrowsAsync<DaybookException>(
@@ -27,11 +27,11 @@ public sealed class MissingKeyTests
             text => Assert.Matches("'customer/10', .* 'customer/29' and 2 more.*FindMissingSubjectKeysAsync", text));
 
         await using var opened = await WithoutKeys().AddAggregate<Customer>().AllowMissingSubjectKeys().OpenAsync();
-        var missing = await opened.FindMissingSubjectKeysAsync();
+        var missing = await opened.Admin.FindMissingSubjectKeysAsync();
         Assert.Equal(customers.Select(customer => StreamId.For("customer", customer)), missing);
         foreach (var subject in missing)
             await opened.PersonalData.ForgetAsync(subject);
-        Assert.Empty(await opened.FindMissingSubjectKeysAsync());
+        Assert.Empty(await opened.Admin.FindMissingSubjectKeysAsync());
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class MissingKeyTests
         await using (var book = await _shop.OpenAsync())
             await book.Send(new Register("ann", "Ann", "Bonn"));
         await using var opened = await WithoutKeys().AddAggregate<UniqueCustomer>().AllowMissingSubjectKeys().OpenAsync();
-        var conflict = Assert.Single((await opened.BackfillUniqueValuesAsync()).Conflicts);
+        var conflict = Assert.Single((await opened.Admin.BackfillUniqueValuesAsync()).Conflicts);
         Assert.Equal((UniqueConflictKind.Unreadable, Shop.Ann), (conflict.Kind, conflict.Aggregate));
     }
 

@@ -50,7 +50,7 @@ public sealed class UniqueBackfillTests
         await OpenAsync<Exact>(watched);
 
         Assert.Null((await StoredAsync(watched)).Categories!["user"].Next);
-        Assert.Equal(0, (await watched.Book.BackfillUniqueValuesAsync()).Claimed);
+        Assert.Equal(0, (await watched.Book.Admin.BackfillUniqueValuesAsync()).Claimed);
     });
 
     [Fact]

@@ -48,7 +48,7 @@ public sealed class UniqueReleaseTests
         await NameAsync<Plain>(("1", "Ann"), ("2", "ANN"), ("3", ""), ("4", "Bob"));
         var failures = await StoredEvents.FoldAsync(builder => Place(builder).AddAggregate<Lower>());
         await using var book = await Place(new()).AddAggregate<Lower>().OpenAsync();
-        var backfill = await book.BackfillUniqueValuesAsync();
+        var backfill = await book.Admin.BackfillUniqueValuesAsync();
 
         Assert.Equal([UniqueConflictKind.Duplicate, UniqueConflictKind.Invalid], backfill.Conflicts.Select(conflict => conflict.Kind));
         Assert.Equal(["user/1", "user/2"], new[] { backfill.Conflicts[0].Aggregate.Value, backfill.Conflicts[0].Other?.Value }.Order());
@@ -67,7 +67,7 @@ public sealed class UniqueReleaseTests
         string[] users = [.. Enumerable.Range(1, owners).Select(i => $"u{(backwards ? owners - i : i)}")];
         await NameAsync<Plain>([.. users.Select(user => (user, (string?)"Ann"))]);
         await using var book = await Place(new()).AddAggregate<Exact>().OpenAsync();
-        Assert.Equal(owners - 1, (await book.BackfillUniqueValuesAsync()).Conflicts.Count);
+        Assert.Equal(owners - 1, (await book.Admin.BackfillUniqueValuesAsync()).Conflicts.Count);
 
         foreach (var user in users)
         {
@@ -86,7 +86,7 @@ public sealed class UniqueReleaseTests
     {
         await NameAsync<Plain>(("1", "Ann"), ("2", "Ann"));
         await using var book = await Place(new()).AddAggregate<Personal>().OpenAsync();
-        Assert.Single((await book.BackfillUniqueValuesAsync()).Conflicts);
+        Assert.Single((await book.Admin.BackfillUniqueValuesAsync()).Conflicts);
         var proof = await book.PersonalData.EventsOfAsync(StreamId.For("user", first)).ToListAsync();
         Assert.DoesNotContain(proof, found => found.Recorded.Stream.Value.StartsWith("user.login/", StringComparison.Ordinal));
 
@@ -118,7 +118,7 @@ public sealed class UniqueReleaseTests
             Assert.Equal("Another 'user' has this Login.", Assert.IsType<Outcome.Rejected>(await NameAsync(book, "4", "Ann")).Detail);
             await book.PersonalData.ForgetAsync(StreamId.For("user", user));
         }
-        Assert.Empty((await book.BackfillUniqueValuesAsync()).Conflicts);
+        Assert.Empty((await book.Admin.BackfillUniqueValuesAsync()).Conflicts);
     }
 
     private static ValueTask<Outcome> NameAsync(Book book, string user, string? name) => book.Streams.AppendAsync(

@@ -108,7 +108,7 @@ public sealed class AmbientTenantTests
         await FailsAsync(async () => await club.Book.Streams.ReadTransactionsAsync().ToListAsync(), "LeaveTenant");
         await FailsAsync(async () => await club.Book.OpenFeedAsync(default), "LeaveTenant");
         await FailsAsync(async () => await club.Book.TruncateAsync(default, default), "LeaveTenant");
-        await FailsAsync(async () => await club.Book.BackfillUniqueValuesAsync(), "LeaveTenant");
+        await FailsAsync(async () => await club.Book.Admin.BackfillUniqueValuesAsync(), "LeaveTenant");
         await FailsAsync(async () => await club.Book.SendAsync(s_cy, club.NewId(), new() { Tenant = "north-2" }), "one tenant");
     });
 

@@ -25,7 +25,7 @@ public sealed class ReservedKeyTests
             var taken = await club.Book.SendAsync(new Join("eve", email, "red"), club.NewId());
             Assert.Equal("email-taken", Assert.IsType<Outcome.Rejected>(taken).Reason);
         }
-        var (claimed, conflicts) = await club.Book.BackfillUniqueValuesAsync();
+        var (claimed, conflicts) = await club.Book.Admin.BackfillUniqueValuesAsync();
         Assert.Equal((0, 0), (claimed, conflicts.Count));
     }, Allow);
 

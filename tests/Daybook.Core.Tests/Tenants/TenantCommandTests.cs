@@ -46,7 +46,7 @@ public sealed class TenantCommandTests
             var second = await book.SendAsync(s_ann with { Member = "eve" }, club.NewId());
             Assert.Equal("email-taken", Assert.IsType<Outcome.Rejected>(second).Reason);
         }
-        var (claimed, conflicts) = await club.Book.BackfillUniqueValuesAsync();
+        var (claimed, conflicts) = await club.Book.Admin.BackfillUniqueValuesAsync();
         Assert.Equal((0, 0), (claimed, conflicts.Count));
     });
 
@@ -92,7 +92,7 @@ public sealed class TenantCommandTests
             EventData[] forged = [new(type, "{}"u8.ToArray())];
             await RejectsAsync(async () => await club.Other.Streams.AppendAsync(new("a/1"), default, forged, club.NewId()), "reserves");
         }
-        await RejectsAsync(async () => await club.Other.BackfillUniqueValuesAsync(), "all tenants");
+        await RejectsAsync(async () => await club.Other.Admin.BackfillUniqueValuesAsync(), "all tenants");
         var header = CommandOptions.None.With("daybook.scope", "north");
         Assert.IsType<Outcome.Rejected>(await club.Other.SendAsync(new Reward("ann", 1), club.NewId(), header));
 

@@ -37,7 +37,7 @@ public sealed class StoredDeletionTests : IDisposable
         Assert.Equal($"last paid with {Card}", (await book.ReadAsync<Merchant>("inn")).State!.Note);
         Assert.DoesNotContain("data/read-models", Search(Card));
         Assert.Empty((await book.Admin.DeleteAggregatesAsync([copy.Stream])).Copies);
-        await book.BackUpAsync(Under.Folder(_folder["backups"]));
+        await book.Admin.BackUpAsync(Under.Folder(_folder["backups"]));
         await At("restored").RestoreAsync(Under.Folder(_folder["backups"]));
         await ExpectDeletedAsync("restored");
         Assert.Empty(Search(Card));
@@ -57,9 +57,9 @@ public sealed class StoredDeletionTests : IDisposable
             await book.Admin.DeleteAggregatesAsync([s_ann]);
             await book.IdleAsync();
             if (operation == "promote")
-                await book.PromoteAsync(At(folder));
+                await book.Admin.PromoteAsync(At(folder));
             if (operation == "repartition")
-                await book.RepartitionAsync(At(folder, partitions: 3), 3);
+                await book.Admin.RepartitionAsync(At(folder, partitions: 3), 3);
             foreach (var status in operation == "truncate" ? book.Partitions : [])
                 await book.Admin.TruncateAsync(status.Partition, status.Head!.Value);
         }

@@ -20,7 +20,7 @@ internal static class ShopFolder
             await Orders.FillAsync(book);
             await book.ForTenant("north").SendAsync(new PayOrder("42", 1), new CommandId(Guid.NewGuid()));
             clock.Now = clock.Now.AddMinutes(20);
-            await book.BackUpAsync(Under.Folder(folder["mnt/backups"]));
+            await book.Admin.BackUpAsync(Under.Folder(folder["mnt/backups"]));
         }
         await InProcessTool.ToolAsync("export", "--book", folder["data"], "--to", folder["events.jsonl"]);
         await InProcessTool.ToolAsync(

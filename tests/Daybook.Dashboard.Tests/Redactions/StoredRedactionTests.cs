@@ -32,13 +32,13 @@ public sealed class StoredRedactionTests : IDisposable
             await book.OwnerOf(status.Partition).PrepareToLeaveAsync();
         await ((TieredLedgerStore)book.Storage.Value!.Ledgers).OffloadAsync();
         await book.Streams.ReadAsync(s_request.Stream).CountAsync();
-        await book.BackUpAsync(Under.Folder(_folder["backups"]));
+        await book.Admin.BackUpAsync(Under.Folder(_folder["backups"]));
         Assert.Equal(["backups", "cache", "data/coordination", "data/ledgers", "data/read-models", "history"], Search());
 
         await book.Admin.RedactAsync(s_request);
 
         Assert.Equal(["backups"], Search());
-        var later = await book.BackUpAsync(Under.Folder(_folder["backups"]));
+        var later = await book.Admin.BackUpAsync(Under.Folder(_folder["backups"]));
         var restoring = Register().UseEmbedded(_folder["restored"]);
         await restoring.RestoreAsync(Under.Folder(_folder["backups"]), new RestoreOptions { Backup = later.Name });
         await using var restored = await restoring.OpenAsync();

@@ -198,9 +198,9 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         {
             await source.SendAsync(new Speak("a", "words"), new CommandId(Guid.NewGuid()));
             if (kind == "restored")
-                await source.BackUpAsync(Under.Folder(_folder["backups"]));
+                await source.Admin.BackUpAsync(Under.Folder(_folder["backups"]));
             if (kind == "repartitioned")
-                await source.RepartitionAsync(new DaybookBuilder().UseEmbedded(_folder[kind]), partitions: 2);
+                await source.Admin.RepartitionAsync(new DaybookBuilder().UseEmbedded(_folder[kind]), partitions: 2);
         }
         if (kind == "restored")
             await new DaybookBuilder().UseEmbedded(_folder[kind]).RestoreAsync(Under.Folder(_folder["backups"]));

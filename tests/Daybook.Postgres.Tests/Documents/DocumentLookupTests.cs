@@ -77,7 +77,7 @@ public sealed class DocumentLookupTests(SharedPostgres postgres) : IDisposable
 
     private static DocumentFold<Page> Planned(IEnumerable<Entitle> commands)
     {
-        var fold = new DocumentFold<Page>(ProjectionId.Of(typeof(Folders)), new Folders());
+        var fold = new DocumentFold<Page>(ProjectionId.Of(typeof(Folders)), new Folders(), new(DocumentJson.Own(DocumentJson.Default)));
         var metadata = new EventMetadata { CommandId = default, Time = default };
         fold.Plan(new(default, default, default, default, [.. commands.Select(c => new ProjectedEvent(
             Handle(c, null), new(StreamId.For("folder", c.Folder), default, default, "", default, metadata)))]), default);

@@ -93,7 +93,7 @@ public sealed class DeletedEventTests(SharedPostgres postgres)
         await book.MirroredAsync();
         var rows = await book.SelectAsync(Columns);
 
-        await book.Book.RepartitionAsync(book.Stores("larger"), partitions: 5);
+        await book.Book.Admin.RepartitionAsync(book.Stores("larger"), partitions: 5);
         (book.Place, book.Partitions) = ("larger", 5);
         await book.OpenAsync();
         await book.MirroredAsync();

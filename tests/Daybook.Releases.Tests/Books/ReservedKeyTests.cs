@@ -85,7 +85,7 @@ public sealed class ReservedKeyTests
     private static async Task UniqueValuesStayTakenAsync(Sample sample)
     {
         await using var book = await sample.OpenAsync();
-        Assert.Empty((await book.BackfillUniqueValuesAsync()).Conflicts);
+        Assert.Empty((await book.Admin.BackfillUniqueValuesAsync()).Conflicts);
         var id = 9100;
         foreach (var (owner, login) in new[] { (Acme + "m1", "taken"), ("m2", Acme + "taken") })
         {

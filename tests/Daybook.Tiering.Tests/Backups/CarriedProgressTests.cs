@@ -160,7 +160,7 @@ public sealed class CarriedProgressTests : IDisposable
             await JarBooks.FillAsync(book, 1);
         var refused = await Assert.ThrowsAsync<DaybookException>(() => JarBooks.TruncateAsync(book));
         Assert.Contains("'copying' has not handled", refused.Message, StringComparison.Ordinal);
-        await book.RetireReactionAsync("copying");
+        await book.Admin.RetireReactionAsync("copying");
         await JarBooks.TruncateAsync(book);
     }
 

@@ -11,7 +11,7 @@ namespace Daybook.Memory;
 /// <param name="ordersAcrossLedgers">
 /// Whether the store reports that it orders appends across ledgers. In memory, that order costs nothing.
 /// </param>
-public sealed partial class MemoryLedgerStore(bool ordersAcrossLedgers = false) : ILedgerStore
+public sealed class MemoryLedgerStore(bool ordersAcrossLedgers = false) : ILedgerStore
 {
     private readonly ConcurrentDictionary<LedgerId, MemoryLedger> _ledgers = new();
     private long _lastId;

@@ -45,6 +45,5 @@ public interface ISupervisedSink
     /// <param name="projection">The name of the projection.</param>
     /// <param name="cancellationToken">Stops waiting; an order that was placed is carried out.</param>
     /// <exception cref="DaybookException">There is no such projection, or it cannot be rebuilt now; the message has the reason.</exception>
-    ValueTask RebuildAsync(string projection, CancellationToken cancellationToken = default) =>
-        throw OlderImplementation.Lacks(this);
+    ValueTask RebuildAsync(string projection, CancellationToken cancellationToken = default);
 }

@@ -8,7 +8,7 @@ namespace Daybook.Projections;
 /// <param name="share">The share of the time that is spent working; more than 0, at most 1.</param>
 /// <param name="time">Measures the work and drives the pauses.</param>
 /// <param name="scheduler">The scheduler that resumes waiting callers, or null for the thread pool.</param>
-public sealed partial class ProjectionPace(double share, TimeProvider time, Scheduler? scheduler = null)
+public sealed class ProjectionPace(double share, TimeProvider time, Scheduler? scheduler = null)
 {
     private static readonly TimeSpan s_longestSilence = TimeSpan.FromSeconds(30);
 

@@ -8,7 +8,7 @@ namespace Daybook.Projections.Memory;
 /// <summary>Applies events to one projection's read model, which it keeps in memory and lets you query.</summary>
 /// <remarks>It is the reference implementation for other read model stores.</remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedWriter, IQueryableReadModel<TDocument>
+public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedWriter, IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly Lock _lock = new();

@@ -5,7 +5,7 @@ using Daybook.Reactions;
 namespace Daybook.Projections.Memory;
 
 /// <summary>Stores read models in memory, for tests and for read models that can be rebuilt at every start. Nothing is persisted.</summary>
-public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink, IRollbackAwareSink
+public sealed class MemoryProjections : IProjectionSink, ICheckpointSink, IRollbackAwareSink
 {
     private readonly ConcurrentDictionary<ProjectionId, object> _writers = new();
     private readonly ConcurrentDictionary<string, MemoryCheckpoints> _checkpoints;
