@@ -7,7 +7,7 @@ namespace Daybook.Hosting.Tests.Upgrades;
 /// The template of the previous release, with the files of the folder <c>Application</c>, published twice: on the packages of that release
 /// and on today's. They are built on first use, because an exception of a fixture's own setup cannot skip a test.
 /// </summary>
-public class TwoBuilds : IDisposable
+public sealed class TwoBuilds : IDisposable
 {
     private const string Name = "Acme.Stock";
 
@@ -23,29 +23,30 @@ public class TwoBuilds : IDisposable
     private static readonly string[] s_packages = [.. ApplicationTemplateTests.Packages, "Daybook.BookKeeper", "Daybook.Tiering"];
 
     private readonly List<TemplateSolution> _solutions = [];
-    private Task<(PublishedImage, PublishedImage)>? _images;
+    private readonly Dictionary<bool, Task<PublishedImage>> _old = [];
+    private Task<PublishedImage>? _new;
 
-    internal virtual Release Previous => Release.All[^1];
+    internal static Release Previous => Release.All[^1];
 
-    internal Task<(PublishedImage Old, PublishedImage New)> ImagesAsync() => _images ??= BuildAsync();
-
-    public void Dispose()
+    /// <param name="hadEdition">Whether the old build sets the edition. The new one does, which acknowledges what changes.</param>
+    internal async Task<(PublishedImage Old, PublishedImage New)> ImagesAsync(bool hadEdition)
     {
-        _solutions.ForEach(solution => solution.Dispose());
-        GC.SuppressFinalize(this);
+        if (!_old.TryGetValue(hadEdition, out var old))
+            _old[hadEdition] = old = PublishAsync(TemplateSolution.ReleasedAsync(Previous, s_packages, "daybook", Name), hadEdition);
+        return (await old, await (_new ??= PublishAsync(TemplateSolution.UpgradedAsync(Previous, s_packages, "daybook", Name), true)));
     }
 
-    private async Task<(PublishedImage, PublishedImage)> BuildAsync() => (
-        await PublishAsync(await TemplateSolution.ReleasedAsync(Previous, s_packages, "daybook", Name), "PREVIOUS"),
-        await PublishAsync(await TemplateSolution.UpgradedAsync(Previous, s_packages, "daybook", Name), "TODAY"));
+    public void Dispose() => _solutions.ForEach(solution => solution.Dispose());
 
-    private async Task<PublishedImage> PublishAsync(TemplateSolution solution, string symbol)
+    private async Task<PublishedImage> PublishAsync(Task<TemplateSolution> created, bool hasEdition)
     {
+        var solution = await created;
         _solutions.Add(solution);
         TemporaryFolder.Copy(Checkout.PathOf("tests", "Daybook.Hosting.Tests", "Upgrades", "Application"), solution[$"{Name}/{Name}"]);
         foreach (var (text, instead) in s_program)
             solution.Replace($"{Name}/{Name}/Program.cs", text, instead);
-        solution.Replace($"{Name}/{Name}/{Name}.csproj", "<Nullable>", $"<DefineConstants>{symbol}</DefineConstants><Nullable>");
+        if (!hasEdition)
+            solution.Replace($"{Name}/{Name}/{Name}.csproj", "<DaybookEdition>1</DaybookEdition>", "");
         solution.Replace($"{Name}/{Name}/{Name}.csproj", "\"Daybook.Postgres\"", "\"Daybook.Postgres;Daybook.BookKeeper\"");
         var image = new PublishedImage(solution[Name]);
         await image.BuildAsync();

@@ -10,16 +10,19 @@ namespace Daybook.Hosting.Tests.Upgrades;
 /// <summary>A place for a new book, with a deployment of the two builds, its load and the tool.</summary>
 internal sealed class UpgradeStage : IAsyncDisposable
 {
-    private readonly Release _previous;
     private readonly ITestOutputHelper _output;
     private readonly Func<ValueTask> _removeStore;
 
-    private UpgradeStage(Release previous, (PublishedImage Old, PublishedImage New) images, ITestOutputHelper output, string book,
+    private UpgradeStage((PublishedImage Old, PublishedImage New) images, ITestOutputHelper output, string book,
         string connectionString, string setting, Func<ValueTask> removeStore)
     {
-        (Old, New, _previous, _output, _removeStore) = (images.Old, images.New, previous, output, removeStore);
+        Old = images.Old;
+        New = images.New;
+        _output = output;
+        _removeStore = removeStore;
         Deployment = new Deployment(images.New, connectionString, setting);
-        (Load, Tool) = (new UpgradeLoad(Deployment), new UpgradeTool(book, previous));
+        Load = new UpgradeLoad(Deployment);
+        Tool = new UpgradeTool(book, TwoBuilds.Previous);
     }
 
     public PublishedImage Old { get; }
@@ -34,22 +37,22 @@ internal sealed class UpgradeStage : IAsyncDisposable
 
     /// <summary>The mode is <c>replicas</c>, <c>spread</c> or <c>standbys</c> for a book in PostgreSQL, or else <c>silos</c> or
     /// <c>folder</c>.</summary>
-    public static async Task<UpgradeStage> NewAsync(TwoBuilds builds, string mode, ITestOutputHelper output)
+    public static async Task<UpgradeStage> NewAsync(TwoBuilds builds, string mode, ITestOutputHelper output, bool hadEdition = true)
     {
-        var images = await builds.ImagesAsync();
+        var images = await builds.ImagesAsync(hadEdition);
         if (mode == "folder")
         {
             var folder = new TemporaryFolder();
-            return new(builds.Previous, images, output, folder["book"], "", $"Daybook__Folder={folder["book"]}", () => RemoveAsync(folder));
+            return new(images, output, folder["book"], "", $"Daybook__Folder={folder["book"]}", () => RemoveAsync(folder));
         }
         var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
         if (mode == "silos")
         {
             var bookies = await BookieCluster.StartAsync(3);
-            return new(builds.Previous, images, output, bookies.Place, server.ConnectionString, $"ZooKeeper={bookies.ConnectString}",
+            return new(images, output, bookies.Place, server.ConnectionString, $"ZooKeeper={bookies.ConnectString}",
                 () => new(Task.WhenAll(bookies.DisposeAsync().AsTask(), server.DisposeAsync().AsTask())));
         }
-        return new(builds.Previous, images, output, $"postgres://postgres@127.0.0.1:{server.Port}/postgres", server.ConnectionString,
+        return new(images, output, $"postgres://postgres@127.0.0.1:{server.Port}/postgres", server.ConnectionString,
             $"Mode={mode}", server.DisposeAsync);
     }
 
@@ -57,7 +60,7 @@ internal sealed class UpgradeStage : IAsyncDisposable
     public async Task OwnsAsync(Pod pod, PublishedImage image)
     {
         await Wait.UntilAsync(async () => (await pod.Client.GetAsync("/process")).Text("owns") == "True", "the process owned the book");
-        Assert.Equal(image == Old ? _previous.Name : Release.Today, (await pod.Client.GetAsync("/process")).Text("release"));
+        Assert.Equal(image == Old ? TwoBuilds.Previous.Name : Release.Today, (await pod.Client.GetAsync("/process")).Text("release"));
     }
 
     /// <summary>
@@ -79,15 +82,6 @@ internal sealed class UpgradeStage : IAsyncDisposable
         Assert.True(await reported, $"The process ended without a line that matches '{error}'.");
         pod.Process.Terminate();
         await pod.Process.WaitForExitAsync().WaitAsync(Wait.Limit);
-    }
-
-    /// <summary>Starts a replica that cannot know that it must not join. A running one must declare it dead, and it must exit.</summary>
-    public async Task IsEvictedAsync(PublishedImage image, Pod by)
-    {
-        var pod = Deployment.Start(image);
-        Assert.True(await ReportsAsync(by, "(?i)was declared dead.*stop all").WaitAsync(image.StartupLimit), "The running replica ended.");
-        await pod.Process.WaitForExitAsync().WaitAsync(3 * Wait.Limit);
-        await by.PassesAsync("readiness");
     }
 
     /// <summary>Waits until the read model that hashes events equals a read, in every process. The load has stopped.</summary>

@@ -9,12 +9,12 @@ namespace Daybook.Hosting.Tests.Upgrades;
 [Soak]
 public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : IClassFixture<TwoBuilds>
 {
-    private (string, int) NotFinalized => (builds.Previous.Name, 0);
+    private static (string, int) NotFinalized => (TwoBuilds.Previous.Name, 0);
 
-    [SkippableFact(typeof(MissingToolException))]
-    public async Task Replicas_under_load_roll_forward_back_and_forward_and_lose_and_double_nothing()
+    [SkippableTheory(typeof(MissingToolException)), InlineData(true), InlineData(false)]
+    public async Task Replicas_under_load_roll_forward_back_and_forward_and_lose_and_double_nothing(bool hadEdition)
     {
-        await using var stage = await UpgradeStage.NewAsync(builds, "replicas", output);
+        await using var stage = await UpgradeStage.NewAsync(builds, "replicas", output, hadEdition);
         await stage.OwnsAsync(await stage.Deployment.AddAsync(stage.Old), stage.Old);
         await stage.Deployment.AddAsync(stage.Old);
         stage.Load.Start();
@@ -68,10 +68,11 @@ public sealed class UpgradeTests(TwoBuilds builds, ITestOutputHelper output) : I
         await stage.Load.StopAndVerifyAsync();
     }
 
-    [SkippableTheory(typeof(MissingToolException)), InlineData("spread"), InlineData("silos")]
-    public async Task Several_owners_under_load_roll_forward_back_and_forward_and_lose_and_double_nothing(string mode)
+    [SkippableTheory(typeof(MissingToolException))]
+    [InlineData("spread", true), InlineData("silos", true), InlineData("silos", false)]
+    public async Task Several_owners_under_load_roll_forward_back_and_forward_and_lose_and_double_nothing(string mode, bool hadEdition)
     {
-        await using var stage = await UpgradeStage.NewAsync(builds, mode, output);
+        await using var stage = await UpgradeStage.NewAsync(builds, mode, output, hadEdition);
         await stage.Deployment.AddAsync(stage.Old);
         await stage.Deployment.AddAsync(stage.Old);
         stage.Load.Start();

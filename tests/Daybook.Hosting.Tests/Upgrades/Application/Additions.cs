@@ -43,8 +43,6 @@ public static class Additions
         });
         app.MapGet("/totals/{item}", async (string item, IDaybook book) =>
             await book.ReadAsync<Item>(item) is var read ? new { Sum = read.State?.Count ?? 0, Events = read.Version.Value } : null);
-#if TODAY
         app.MapGet("/chain", Chain.CompareAsync);
-#endif
     }
 }

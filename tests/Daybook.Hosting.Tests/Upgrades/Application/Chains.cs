@@ -9,7 +9,6 @@ public sealed record Chain(int Count, int Hash)
     public static Chain After(Chain? before, Added next) =>
         new((before?.Count ?? 0) + 1, unchecked(((before?.Hash ?? 0) * 1_000_003) + next.Count));
 
-#if TODAY
     /// <summary>The read model next to a read by transaction.</summary>
     public static async Task<object> CompareAsync(IDaybook book, IReadModel<Chain> model) => new
     {
@@ -17,7 +16,6 @@ public sealed record Chain(int Count, int Hash)
         Read = await book.Streams.ReadTransactionsAsync().SelectMany(each => each.Events).Select(each => each.Deserialize())
             .OfType<Added>().AggregateAsync(new Chain(0, 0), After),
     };
-#endif
 }
 
 [Projection("chain")]
