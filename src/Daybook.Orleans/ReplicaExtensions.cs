@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Orleans.Forwarding;
 using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
@@ -24,9 +23,7 @@ public static class ReplicaExtensions
     /// fails, another one takes over. The replicas find each other through the book's store, such as that of <c>UsePostgres</c>.
     /// </summary>
     /// <remarks>The host becomes an Orleans silo, without a call to <c>UseOrleans</c>. It finishes starting once the store is open,
-    /// or waits for an operator.
-    /// From level 0.3.0 on, replicas authenticate each other with a certificate that is kept in the book. Below that level, keep their
-    /// port on a private network.</remarks>
+    /// or waits for an operator. Replicas authenticate each other with a certificate that is kept in the book.</remarks>
     /// <example>
     /// <code>
     /// host.AddDaybook(book =&gt; book.UsePostgres(connectionString).OnReplicas());
@@ -101,8 +98,8 @@ public static class ReplicaExtensions
                 || (!services.GetRequiredService<ReplicaTrust>().IsReconnecting && (options.SpreadPartitions || OwnsAndNeedsConnections())),
         };
 
-        bool OwnsAndNeedsConnections() => services.GetRequiredService<IBookHost>().Node is { OwnsBook: true } node
-            && (node.Level < BookLevels.V03 || services.GetRequiredService<ReplicaJoin>().NeedsOneCluster is not null);
+        bool OwnsAndNeedsConnections() => services.GetRequiredService<IBookHost>().Node.OwnsBook
+            && services.GetRequiredService<ReplicaJoin>().NeedsOneCluster is not null;
     }
 
     private static void ForwardToOwner(DaybookBuilder book)
@@ -121,7 +118,6 @@ public static class ReplicaExtensions
             services.AddHealthChecks().Add(new HealthCheckRegistration(
                 "daybook.replicas", provider => provider.GetRequiredService<ReplicaHealth>(), null, ["progress"]));
             services.AddGrainService<RouteService>();
-            services.AddGrainService<OwnerService>();
             services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, OwnerCandidacy>();
         });
     }

@@ -65,15 +65,12 @@ public static class SiloExtensions
         services.AddSingleton<ClusterNetwork>(provider => Create<SiloNetwork>(provider, book.Scheduler));
         services.AddGrainService<RouteService>();
         services.AddSingleton<BookSilos>();
-        services.AddSingleton<OlderSilos>();
-        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<OlderSilos>());
         services.AddSingleton<IGrainPropertiesProvider, BookSiloMark>();
         OtherErrorsCodec.AddTo(services);
         services.AddSingleton<SiloCache>();
         services.AddGrainService<CacheService>();
         services.AddSingleton<RemoteSilos>();
         services.AddGrainService<PartitionService>();
-        services.AddPlacementDirector<PartitionPlacement, PartitionDirector>();
         AddDirectory(services);
         // each class of grains has its own category
         services.AddPlacementDirector<AggregatePlacement, AggregateDirector>(ServiceLifetime.Transient);
@@ -82,7 +79,7 @@ public static class SiloExtensions
     }
 
     /// <summary>
-    /// Silos of 0.3.0 keep the grains of partitions in Orleans' distributed directory, and expect every silo of the book to hold its range.
+    /// Silos of 0.6.0 have Orleans' distributed directory for <see cref="PartitionGrain"/>, and expect every silo to hold its range.
     /// Its entries are not leased to a dead silo, because the partition has a lease of its own.
     /// </summary>
     private static void AddDirectory(IServiceCollection services)

@@ -40,7 +40,7 @@ internal sealed class ReplicaHealth(
         var cause = isUnreached
             ? "this one owns the book, and none of the others has a connection to it"
             : "the owner of the book is running, but no connection leads to it";
-        _detour = ReplicaCluster.Describe(cause, ReplicaJoin.ConsequenceAt(book.Level));
+        _detour = ReplicaCluster.Describe(cause, ReplicaJoin.Forwards);
         if (!isUnreached) // each of the others warns, and knows more about the cause
             cluster.Warn(_detour);
     }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using Daybook.Coordination;
 using Daybook.Diagnostics;
 using Daybook.Orleans.Relay;
 using Daybook.Orleans.Replicas;
@@ -23,8 +21,6 @@ internal sealed partial class ReplicaNetwork(
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(3);
 
     private readonly GrainServices<IRouteService> _routes = new(services);
-    private readonly GrainServices<IOwnerService> _older = new(services);
-    private readonly ConcurrentDictionary<SiloAddress, bool> _probing = new();
     private readonly LastTime _started = new(time), _connected = new(time);
     private readonly ILogger _log = logging.CreateSafeLogger("Daybook.Orleans.Forwarding.OwnerLocator"); // log filters use this name
     private volatile BookNode? _book;
@@ -35,7 +31,6 @@ internal sealed partial class ReplicaNetwork(
 
     public override string ListensAt => self.SiloAddress.Endpoint.ToString();
 
-    /// <summary>Below level 0.3.0 it is also true while a lone replica waits for the book, so that a deploy stops the old owner.</summary>
     public override bool ReachesOwner => _connected.IsWithin(patience) || relay.WasFoundWithin(patience);
 
     public override bool IsMember => _isMember;
@@ -69,22 +64,6 @@ internal sealed partial class ReplicaNetwork(
         ? correspondent.SendAsync(frame)
         : _routes.Of((SiloAddress)peer).FromSiloAsync(self.SiloAddress, frame);
 
-    [Unsupervised("The route repeats its probes, and requests fail while no owner responds.")]
-    protected override async Task SendUnframedAsync(
-        object peer, (long Number, byte[] Bytes)[] requests, (long Number, byte[] Bytes)[] responses, bool probes)
-    {
-        var silo = (SiloAddress)peer;
-        if (probes && _probing.TryAdd(silo, true))
-            _ = ProbeAsync(silo);
-        if (requests is not [])
-            await _older.Of(silo).AskAsync(self.SiloAddress, LettersOf(requests)).ConfigureAwait(false);
-        if (responses is not [])
-            await _older.Of(silo).AnswerAsync(LettersOf(responses)).ConfigureAwait(false);
-
-        static UnframedLetter[] LettersOf((long Number, byte[] Bytes)[] letters) =>
-            Array.ConvertAll(letters, letter => new UnframedLetter(letter.Number, letter.Bytes));
-    }
-
     protected override void OnClaimed(object peer)
     {
         if (peer is SiloAddress)
@@ -100,33 +79,18 @@ internal sealed partial class ReplicaNetwork(
             _lastOwner = owner;
             LogOwner(_log, owner);
         }
-        _seeksOwner = !book.OwnsBook && Seeks(book);
+        _seeksOwner = !book.OwnsBook && Seeks();
         relay.Refresh(_seeksOwner, isWaiting);
         if (Relayed is { } relayed)
-            NoteOwner(relayed, owns: true); // probes would cost commits, and the relay has its own hellos
+            NoteOwner(relayed); // probes would cost commits, and the relay has its own hellos
         health.Refresh(book, _seeksOwner);
     }
 
     [LoggerMessage(1442, LogLevel.Information, "Replica {Silo} owns the book")]
     private static partial void LogOwner(ILogger logger, SiloAddress silo);
 
-    private async Task ProbeAsync(SiloAddress silo)
-    {
-        try
-        {
-            NoteOwner(silo, await _older.Of(silo).OwnsAsync().ConfigureAwait(false));
-        }
-        catch (Exception e)
-        {
-            if (e is not TimeoutException) // an owner that is only slow keeps getting requests
-                NoteOwner(silo, owns: false);
-        }
-        _probing.TryRemove(silo, out _);
-    }
-
-    private bool Seeks(BookNode book) => !_connected.IsWithin(s_silence) && !_started.IsWithin(s_silence)
-        ? book.Level >= BookLevels.V03 || IsAlone()
-        : OwnerOf(default) is not SiloAddress && IsAlone();
+    private bool Seeks() =>
+        (!_connected.IsWithin(s_silence) && !_started.IsWithin(s_silence)) || (OwnerOf(default) is not SiloAddress && IsAlone());
 
     private bool IsDead(SiloAddress silo) => members.CurrentSnapshot.GetSiloStatus(silo) == SiloStatus.Dead;
 

@@ -7,7 +7,7 @@ using Orleans.Serialization;
 
 namespace Daybook.Orleans.Grains;
 
-/// <summary>An exception on its way from a grain to a caller in another process. Release 0.1.0 has only the first two members.</summary>
+/// <summary>An exception on its way from a grain to a caller in another process.</summary>
 /// <param name="Code">The <see cref="ErrorCode"/>; -1 for an exception without one.</param>
 /// <param name="Message">The message.</param>
 /// <param name="Type">The name of its type, with the assembly.</param>

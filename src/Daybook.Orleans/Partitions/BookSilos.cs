@@ -1,6 +1,3 @@
-using Daybook.Coordination;
-using Orleans.Metadata;
-
 namespace Daybook.Orleans.Partitions;
 
 /// <summary>
@@ -13,9 +10,6 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
     /// <summary>The property in the manifest. Its value is the silo's newest level.</summary>
     public const string Mark = "daybook.owns-partitions";
 
-    /// <summary>The value of the property in releases before 0.3.0.</summary>
-    private const string OlderMark = "true";
-
     private GrainType PartitionType => grains.GetGrain<IPartitionGrain>(0).GetGrainId().Type;
 
     /// <summary>This one.</summary>
@@ -24,14 +18,8 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
     /// <summary>Stays the same when the silo restarts.</summary>
     public static string AddressOf(SiloAddress silo) => silo.Endpoint.ToString();
 
-    /// <summary>Whether a silo runs 0.3.0.</summary>
-    public bool PlacesByGrains(SiloAddress silo) => Marked([silo], mark => mark == BookLevels.V03.ToString()).Any();
-
     /// <summary>Those that are active.</summary>
     public HashSet<SiloAddress> Active() => [.. WithBook(AllActive())];
-
-    /// <summary>The active silos that host the book with a release before 0.3.0. They get no partitions.</summary>
-    public IEnumerable<SiloAddress> Older() => Marked(AllActive(), mark => mark == OlderMark);
 
     /// <summary>Whether it is known of every active silo if it has the book.</summary>
     public bool AreKnown() => AllActive().All(manifests.Current.Silos.ContainsKey);
@@ -53,22 +41,10 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
     public IEnumerable<SiloAddress> AllActive() =>
         members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress);
 
-    private IEnumerable<SiloAddress> WithBook(IEnumerable<SiloAddress> silos) => Marked(silos, mark => mark != OlderMark);
-
-    private IEnumerable<SiloAddress> Marked(IEnumerable<SiloAddress> silos, Func<string, bool> matches)
+    private IEnumerable<SiloAddress> WithBook(IEnumerable<SiloAddress> silos)
     {
         var (type, known) = (PartitionType, manifests.Current.Silos);
         return silos.Where(silo => known.TryGetValue(silo, out var manifest) && manifest.Grains.TryGetValue(type, out var grain)
-            && grain.Properties.TryGetValue(Mark, out var mark) && matches(mark));
-    }
-}
-
-/// <summary>Marks this silo as one of the <see cref="BookSilos"/>.</summary>
-internal sealed class BookSiloMark : IGrainPropertiesProvider
-{
-    public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
-    {
-        if (grainClass == typeof(PartitionGrain))
-            properties[BookSilos.Mark] = BookLevels.Newest.ToString();
+            && grain.Properties.ContainsKey(Mark));
     }
 }

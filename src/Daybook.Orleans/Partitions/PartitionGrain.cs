@@ -1,27 +1,15 @@
-using Orleans.Concurrency;
 using Orleans.GrainDirectory;
-using Orleans.Placement;
 
 namespace Daybook.Orleans.Partitions;
 
-/// <summary>
-/// Exists for silos of 0.3.0, which own a partition where its grain is active. Here an activation has no effect, and makes way for the silo
-/// that asks for it.
-/// </summary>
+/// <inheritdoc cref="PartitionGrain"/>
+[Alias("daybook.partition")]
+internal interface IPartitionGrain : IGrainWithIntegerKey;
+
+/// <summary>Is never activated. Silos of 0.6.0 find their peers by a mark on its type.</summary>
 [GrainDirectory(Directory)]
-[PartitionPlacement]
-[Reentrant]
-[Immovable(ImmovableKind.Any)]
-internal sealed class PartitionGrain(SiloPartitions silo) : Grain, IPartitionGrain
+internal sealed class PartitionGrain : Grain, IPartitionGrain
 {
     /// <summary>The grain directory of partitions.</summary>
     public const string Directory = "daybook.partitions";
-
-    public Task ActivateAsync()
-    {
-        DeactivateOnIdle();
-        return Task.CompletedTask;
-    }
-
-    public Task BringAsync(int partition) => silo.MoveAsync(new PartitionId(partition), new PartitionId((int)this.GetPrimaryKeyLong()));
 }

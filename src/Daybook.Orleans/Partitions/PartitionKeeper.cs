@@ -11,7 +11,7 @@ namespace Daybook.Orleans.Partitions;
 /// <summary>Runs the <see cref="SiloPlacer"/> at every change of the members and once a second, and has it hand all partitions over when
 /// the silo stops.</summary>
 internal sealed partial class PartitionKeeper(
-    SiloPartitions partitions, IClusterMembershipService members, BookSilos book, OlderSilos older, IHostApplicationLifetime application,
+    SiloPartitions partitions, IClusterMembershipService members, BookSilos book, IHostApplicationLifetime application,
     Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
     : ILifecycleParticipant<ISiloLifecycle>
 {
@@ -19,6 +19,9 @@ internal sealed partial class PartitionKeeper(
     private const int QuickRounds = 10;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>A silo starts even if its store is down.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 
     private readonly ILogger _log = SafeLogger.Of(log);
     private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, time);
@@ -29,9 +32,23 @@ internal sealed partial class PartitionKeeper(
 
     public void Participate(ISiloLifecycle lifecycle)
     {
+        lifecycle.Subscribe(nameof(BookNode), ServiceLifecycleStage.RuntimeInitialize, AwaitBookAsync, _ => Task.CompletedTask);
         lifecycle.Subscribe(nameof(PartitionKeeper), ServiceLifecycleStage.Active, StartAsync, StopAsync);
         // Before Orleans deactivates the grains.
         lifecycle.Subscribe(nameof(SiloPartitions), ServiceLifecycleStage.BecomeActive, _ => Task.CompletedTask, LeaveAsync);
+    }
+
+    /// <summary>A silo whose book is refused does not join the cluster.</summary>
+    private async Task AwaitBookAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await partitions.Node.TriedAsync(cancellationToken).WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            // The book logs why it waits.
+        }
     }
 
     private Task StartAsync(CancellationToken cancellationToken)
@@ -75,7 +92,7 @@ internal sealed partial class PartitionKeeper(
     private async Task PutInPlaceAsync(CancellationToken stopping)
     {
         var placer = partitions.Placer;
-        if (placer.Refusal is not null || !await older.SettleAsync().ConfigureAwait(false))
+        if (placer.Refusal is not null)
             return;
         var (areKnown, silos) = (book.AreKnown(), book.Active());
         if (!areKnown && silos.Count <= 1 && placer.WhyNotAdmitted is not null)

@@ -18,7 +18,7 @@ internal interface IPartitionService : IGrainService
     [ResponseTimeout("00:00:05")]
     Task<bool> FollowAsync(int partition);
 
-    /// <summary>Which book the silo has, and whether it can serve. Silos of 0.3.0 are not asked.</summary>
+    /// <summary>Which book the silo has, and whether it can serve.</summary>
     [Alias("report")]
     [ResponseTimeout("00:00:03")]
     Task<byte[]> ReportAsync();

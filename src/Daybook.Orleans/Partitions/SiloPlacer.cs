@@ -8,11 +8,7 @@ internal sealed class SiloPlacer(BookNode book, BookSilos silos, RemoteSilos rem
 {
     protected override string AddressOf(SiloAddress node) => BookSilos.AddressOf(node);
 
-    protected override bool IsOlder(SiloAddress node) => silos.PlacesByGrains(node);
-
     protected override Task<byte[]> RequestStatusAsync(SiloAddress node) => remote.Of(node).ReportAsync();
-
-    protected override Task<Guid?> RequestBookAsync(SiloAddress node) => remote.BookOfAsync(node);
 
     protected override Task<bool> PrepareAsync(SiloAddress node, PartitionId partition) => remote.PrepareAsync(node, partition);
 }

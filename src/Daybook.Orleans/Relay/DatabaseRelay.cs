@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
 using Daybook.Orleans.Supervision;
@@ -9,7 +8,7 @@ namespace Daybook.Orleans.Relay;
 
 /// <summary>
 /// Carries frames through the coordinator between the owner and the replicas that have no connection to it.
-/// A replica finds the owner by posting hellos, which only the owner collects. Below level 0.3.0 nothing is posted.
+/// A replica finds the owner by posting hellos, which only the owner collects.
 /// </summary>
 internal sealed partial class DatabaseRelay(
     Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<DatabaseRelay> log) : IDisposable
@@ -36,7 +35,7 @@ internal sealed partial class DatabaseRelay(
     /// <summary>The replica that last claimed the book through the coordinator.</summary>
     public Correspondent? Owner => _owner;
 
-    /// <summary>Whether an owner has responded to one of the last hellos. Below level 0.3.0: whether the book has one.</summary>
+    /// <summary>Whether an owner has responded to one of the last hellos.</summary>
     public bool IsFound => _found.IsWithin(s_recent);
 
     /// <summary>Whether another replica has recently looked for this one through the coordinator.</summary>
@@ -50,7 +49,7 @@ internal sealed partial class DatabaseRelay(
         _mailbox = new Mailbox(book.Stores!.Coordinator, time);
         _job = jobs.NewScope(scheduler, time).Start(
             new("replica-relay") { First = NextRun.WhenWoken, Backoff = new(s_urgentHellos, s_urgentHellos), LogFailure = Fail },
-            (_, token) => StepAsync(book, token), jobs.Ended);
+            (_, _) => StepAsync(book), jobs.Ended);
         _book = book;
     }
 
@@ -68,8 +67,7 @@ internal sealed partial class DatabaseRelay(
         (_seeksOwner, _isWaiting) = (seeksOwner, isWaiting);
         if (_book is not { } book || !(seeksOwner || book.OwnsBook))
             return;
-        var isOn = book.Level >= BookLevels.V03;
-        if ((isOn || seeksOwner) && !_job!.IsRunning && !_polled.IsWithin(isOn ? Interval(seeksOwner, isWaiting) : s_idle))
+        if (!_job!.IsRunning && !_polled.IsWithin(Interval(seeksOwner, isWaiting)))
             _job.Wake();
     }
 
@@ -83,18 +81,11 @@ internal sealed partial class DatabaseRelay(
         ? isWaiting ? TimeSpan.Zero : IsFound ? s_idle : s_urgentHellos
         : _served.IsWithin(s_idle) ? TimeSpan.Zero : IsSought ? s_attentive : s_idle;
 
-    private async ValueTask<NextRun> StepAsync(BookNode book, CancellationToken stopping)
+    private async ValueTask<NextRun> StepAsync(BookNode book)
     {
         _polled.Mark();
-        await (book.Level >= BookLevels.V03 ? PollAsync(book, _seeksOwner, _isWaiting) : LookForOwnerAsync(book, stopping))
-            .ConfigureAwait(false);
+        await PollAsync(book, _seeksOwner, _isWaiting).ConfigureAwait(false);
         return NextRun.WhenWoken;
-    }
-
-    private async Task LookForOwnerAsync(BookNode book, CancellationToken stopping)
-    {
-        if (await book.Stores!.HolderOfAsync(default, stopping).ConfigureAwait(false) is not null)
-            _found.Mark();
     }
 
     private async Task PollAsync(BookNode book, bool seeksOwner, bool isWaiting)

@@ -12,7 +12,7 @@ namespace Daybook.Orleans.Replicas;
 /// </summary>
 internal sealed partial class LateJoin(
     MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, GrainServices<IPingService> silos,
-    IBookHost host, ILocalSiloDetails self, IClusterMembershipService members, Scheduler scheduler, [ClusterClock] TimeProvider time,
+    ILocalSiloDetails self, IClusterMembershipService members, Scheduler scheduler, [ClusterClock] TimeProvider time,
     IGrainFactory grains, SiloJobs jobs, ILogger<LateJoin> log)
     : ILifecycleParticipant<ISiloLifecycle>
 {
@@ -80,7 +80,7 @@ internal sealed partial class LateJoin(
         var causes = await Task.WhenAll(others.Select(member => ObstacleAsync(member, stopping))).ConfigureAwait(false);
         if (Array.Find(causes, cause => cause is not null) is { } found)
         {
-            cluster.Isolate(ReplicaCluster.Describe(found, ReplicaJoin.ConsequenceAt(host.Node.Level)));
+            cluster.Isolate(ReplicaCluster.Describe(found, ReplicaJoin.Forwards));
             return false;
         }
         var own = await cluster.Members.ReadAsync(stopping).ConfigureAwait(false);

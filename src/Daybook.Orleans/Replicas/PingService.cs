@@ -21,7 +21,7 @@ internal sealed class PingService(GrainId id, global::Orleans.Runtime.Silo silo,
 
 internal static class Pings
 {
-    /// <summary>The key in the request context of a ping whose sender has just added its row. Replicas of 0.3.0 ignore it.</summary>
+    /// <summary>The key in the request context of a ping whose sender has just added its row.</summary>
     public const string Joined = "daybook.joined";
 
     /// <summary>Has a replica read the membership table now. Orleans gossips only the changes that it has made itself.</summary>

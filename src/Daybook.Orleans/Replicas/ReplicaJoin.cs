@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Orleans.Storage;
 using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
@@ -12,15 +11,13 @@ namespace Daybook.Orleans.Replicas;
 /// or grains need a single cluster. <see cref="LateJoin"/> then keeps trying.
 /// </summary>
 internal sealed class ReplicaJoin(
-    MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, ReplicaOptions options, IBookHost host,
+    MemberStore store, ReplicaCluster cluster, ReplicaPresence presence, ReplicaProbe probe, ReplicaOptions options,
     ILocalSiloDetails self, IClusterMembershipService members, IOptions<ClusterMembershipOptions> membership, Scheduler scheduler,
     [ClusterClock] TimeProvider time, GrainBook? grainStreams = null)
     : ILifecycleParticipant<ISiloLifecycle>
 {
-    private const string Forwards = "Commands are forwarded through the database, which is slower.";
-
-    private const string Waits = "Commands that arrive here fail until the owner stops, because forwarding through the database needs " +
-        "'daybook upgrade finalize'.";
+    /// <summary>What it means for a replica that it cannot reach the owner.</summary>
+    public const string Forwards = "Commands are forwarded through the database, which is slower.";
 
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
@@ -30,9 +27,6 @@ internal sealed class ReplicaJoin(
     /// <summary>The feature that does not work in several clusters; null if there is none.</summary>
     public string? NeedsOneCluster =>
         options.SpreadPartitions ? nameof(ReplicaOptions.SpreadPartitions) : grainStreams is null ? null : "AddGrainStreams";
-
-    /// <summary>What it means for a replica that it cannot reach the owner.</summary>
-    public static string ConsequenceAt(Version level) => level >= BookLevels.V03 ? Forwards : Waits;
 
     /// <summary>Runs when the silo can send and respond, and before Orleans writes its row.</summary>
     public void Participate(ISiloLifecycle lifecycle) =>
@@ -45,7 +39,7 @@ internal sealed class ReplicaJoin(
             return;
         if (NeedsOneCluster is not { } feature)
         {
-            cluster.Isolate(ReplicaCluster.Describe(cause, ConsequenceAt(host.Node.Level)));
+            cluster.Isolate(ReplicaCluster.Describe(cause, Forwards));
             return;
         }
         var description = ReplicaCluster.Describe(cause, $"With {feature}, this replica cannot start until the other one stops.");

@@ -37,9 +37,9 @@ internal sealed partial class ReplicaTls(IServiceProvider services, [ClusterCloc
         if (await StartsWithTlsAsync(connection).ConfigureAwait(false) is not { } isTls)
             return; // only a check whether the port is open
         var terms = await Trust.CurrentAsync().ConfigureAwait(false);
-        if (terms is { IsOpen: false, Certificate: null })
+        if (terms.Certificate is null)
             return; // this replica is starting
-        if (isTls == terms.IsOpen || !await RunAsync(connection, next, terms, isServer: true).ConfigureAwait(false))
+        if (!isTls || !await RunAsync(connection, next, terms, isServer: true).ConfigureAwait(false))
             Refuse(connection);
     }
 
@@ -52,12 +52,11 @@ internal sealed partial class ReplicaTls(IServiceProvider services, [ClusterCloc
     /// <returns>When the connection ends: whether it was allowed.</returns>
     private static async Task<bool> RunAsync(ConnectionContext connection, ConnectionDelegate next, Terms terms, bool isServer)
     {
-        if (terms is { IsOpen: false, Certificate: null })
+        if (terms.Certificate is not { } certificate)
             return false;
         var isAllowed = false;
         var builder = new ConnectionBuilder(NoServices.Instance);
-        if (terms.Certificate is { } certificate)
-            (isServer ? (Action<TlsOptions>)builder.UseServerTls : builder.UseClientTls)(OptionsOf(certificate));
+        (isServer ? (Action<TlsOptions>)builder.UseServerTls : builder.UseClientTls)(OptionsOf(certificate));
         builder.Run(async allowed =>
         {
             isAllowed = true;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
@@ -10,13 +9,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Orleans.Security;
 
-/// <summary>Which connections a replica allows. With neither a certificate nor <paramref name="IsOpen"/>, it allows none.</summary>
-/// <param name="IsOpen">Whether connections are not authenticated, because 0.2.0 may be running.</param>
-/// <param name="Certificate">What both ends must present.</param>
+/// <summary>Which connections a replica allows.</summary>
+/// <param name="Certificate">What both ends must present; null while the replica starts, and allows none.</param>
 /// <param name="Ended">Cancelled when other terms apply.</param>
-internal sealed record Terms(bool IsOpen, X509Certificate2? Certificate, CancellationToken Ended);
+internal sealed record Terms(X509Certificate2? Certificate, CancellationToken Ended);
 
-/// <summary>Follows the book's level and secret. While the coordinator is down, the last terms stay in force.</summary>
+/// <summary>Follows the book's secret. While the coordinator is down, the last terms stay in force.</summary>
 internal sealed partial class ReplicaTrust(
     IBookHost host, Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<ReplicaTrust> log)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
@@ -32,7 +30,7 @@ internal sealed partial class ReplicaTrust(
     private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, time);
     private readonly LastTime _read = new(time), _changed = new(time);
     private CancellationTokenSource _ended = new();
-    private volatile Terms _terms = new(false, null, default);
+    private volatile Terms _terms = new(null, default);
     private volatile Job? _job;
     private byte[] _secret = [];
 
@@ -66,31 +64,20 @@ internal sealed partial class ReplicaTrust(
     private async Task StartAsync(CancellationToken cancellationToken)
     {
         var book = host.Node;
-        while (await TryReadAsync(book, cancellationToken).ConfigureAwait(false) is { } error)
-        {
-            if (error is not DaybookException { IsTransient: true })
-                throw error;
+        while (!await TryReadAsync(book, cancellationToken).ConfigureAwait(false))
             await scheduler.DelayAsync(s_longestWait, time, cancellationToken).ConfigureAwait(false);
-        }
         var options = new JobOptions("replica-secret")
         {
-            First = NextRun.WhenWoken, Backoff = new(2 * s_shortestPause, s_interval), LogFailure = Failed,
+            First = NextRun.After(s_interval), Backoff = new(2 * s_shortestPause, s_interval), LogFailure = Failed,
         };
-        var job = _job = _jobs.Start(options, (_, token) => StepAsync(book, token), jobs.Ended);
-        job.Attach(WakeAtLevelAsync(book, job));
-    }
-
-    private async Task WakeAtLevelAsync(BookNode book, Job job)
-    {
-        await book.LevelReachedAsync(BookLevels.V03, jobs.Ended).ConfigureAwait(false);
-        job.RunNow();
+        _job = _jobs.Start(options, (_, token) => StepAsync(book, token), jobs.Ended);
     }
 
     private async ValueTask<NextRun> StepAsync(BookNode book, CancellationToken stopping)
     {
         _read.Mark();
-        return await TryReadAsync(book, stopping).ConfigureAwait(false) is { } error ? throw error
-            : _terms.IsOpen ? NextRun.WhenWoken : NextRun.After(s_interval);
+        await ReadAsync(book, stopping).ConfigureAwait(false);
+        return NextRun.After(s_interval);
     }
 
     /// <summary>The book uses the same coordinator, and logs its outages.</summary>
@@ -100,48 +87,38 @@ internal sealed partial class ReplicaTrust(
             LogUnread(error.Message);
     }
 
-    private async Task<Exception?> TryReadAsync(BookNode book, CancellationToken cancellationToken)
+    private async Task<bool> TryReadAsync(BookNode book, CancellationToken cancellationToken)
     {
         try
         {
             await ReadAsync(book, cancellationToken).ConfigureAwait(false);
-            return null;
+            return true;
         }
-        catch (Exception e) // a coordinator may throw anything
+        catch (DaybookException e) when (e.IsTransient)
         {
-            if (_terms.IsOpen && book.Level >= BookLevels.V03)
-                await ApplyAsync(isOpen: false, null).ConfigureAwait(false);
-            return e;
+            return false;
         }
     }
 
     private async Task ReadAsync(BookNode book, CancellationToken cancellationToken)
     {
-        if (book.Level < BookLevels.V03)
-            await book.RefreshLevelAsync(cancellationToken).ConfigureAwait(false);
-        if (book.Level < BookLevels.V03)
-        {
-            if (!_terms.IsOpen)
-                await ApplyAsync(isOpen: true, null).ConfigureAwait(false);
-            return;
-        }
-        var coordinator = book.Stores!.Coordinator;
+        var coordinator = await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false);
         var secret = await ReplicaSecret.EstablishAsync(coordinator, book.Book, cancellationToken).ConfigureAwait(false);
         if (_secret.AsSpan().SequenceEqual(secret.Certificate))
             return;
-        await ApplyAsync(isOpen: false, secret.Load()).ConfigureAwait(false);
+        await ApplyAsync(secret.Load()).ConfigureAwait(false);
         _secret = secret.Certificate!;
         LogSecured(_terms.Certificate!.Thumbprint);
     }
 
     /// <summary>Closes the connections that were made on the old terms. Orleans connects again.</summary>
-    private async Task ApplyAsync(bool isOpen, X509Certificate2? certificate)
+    private async Task ApplyAsync(X509Certificate2 certificate)
     {
         if (_job is not null)
             _changed.Mark();
         var old = _ended;
         _ended = new CancellationTokenSource();
-        _terms = new Terms(isOpen, certificate, _ended.Token);
+        _terms = new Terms(certificate, _ended.Token);
         await scheduler.CancelAsync(old).ConfigureAwait(false);
     }
 

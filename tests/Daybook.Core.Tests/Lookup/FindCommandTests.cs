@@ -111,31 +111,4 @@ public sealed class FindCommandTests
         using var entered = book.EnterTenant("north");
         Assert.Single((await book.RejectionsOfAsync(new StreamId("wallet/b"))).Commands);
     }
-
-    [Fact]
-    public async Task Owner_that_does_not_know_the_search_is_reported_as_an_earlier_release()
-    {
-        await using var book = await Books.OpenAsync();
-        var client = BookClient.Remote(book.Client.Models, book.Node.Book, new WithoutSearches(book.Node), new BookClosing(), book.Options,
-            book.Scheduler, book.Time, observedAs: null);
-        var finder = new CommandFinder(new OwnerJournals(client));
-
-        var lookup = await Assert.ThrowsAsync<DaybookException>(() => finder.FindAsync(Books.NewId(), null, default));
-        var search = await Assert.ThrowsAsync<DaybookException>(() => finder.CorrelatedAsync("c", 1, default));
-
-        Assert.Equal((ErrorCode.NewerFormat, ErrorCode.NewerFormat), (lookup.Code, search.Code));
-        Assert.Contains("Finish the rolling upgrade", search.Message, StringComparison.Ordinal);
-    }
-
-    /// <summary>Gives each request a kind that no release knows.</summary>
-    private sealed class WithoutSearches(BookNode node) : IPartitionNetwork
-    {
-        public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
-        {
-            request[request[0] == RpcFrame.TicketFormat ? 33 : 17] = byte.MaxValue;
-            return node.AnswerAsync(request);
-        }
-
-        public void Send(PartitionId to, byte[] message) => node.Receive(message);
-    }
 }

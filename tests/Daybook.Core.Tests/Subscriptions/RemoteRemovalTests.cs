@@ -78,17 +78,15 @@ public sealed class RemoteRemovalTests
     });
 
     [Fact]
-    public void Client_reads_from_a_silo_that_does_not_know_the_check_but_reports_other_damage() => Run(async shared =>
+    public void Client_reports_damage_that_the_check_finds() => Run(async shared =>
     {
-        var older = ClientOf(shared.Owner, _ => Error(ErrorCode.Corrupted, "A request cannot be read: its kind is 34."));
         var damaged = ClientOf(shared.Owner, _ => Error(ErrorCode.Corrupted));
 
-        Assert.Equal(130, await CountSlowlyAsync(shared, Read("all", older)));
         var error = await Assert.ThrowsAsync<DaybookException>(() => CountSlowlyAsync(shared, Read("all", damaged)));
         Assert.Equal(ErrorCode.Corrupted, error.Code);
     });
 
-    private static ValueTask<byte[]> Error(ErrorCode code, string text = "It failed.") => new(ResponseError.ToBytes(new(code, text)));
+    private static ValueTask<byte[]> Error(ErrorCode code) => new(ResponseError.ToBytes(new(code, "It failed.")));
 
     private static async Task<int> CountSlowlyAsync(SharedBook shared, IAsyncEnumerable<RecordedEvent> events)
     {

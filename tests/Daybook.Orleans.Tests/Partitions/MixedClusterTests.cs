@@ -3,7 +3,6 @@ using Daybook.Orleans.Tests.Grains;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
-using Orleans.Metadata;
 using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
@@ -32,27 +31,14 @@ public sealed class MixedClusterTests(ITestOutputHelper output) : ClusterTest(ou
         await cluster.RemoveAsync(silo).WaitAsync(Wait.Limit);
     }
 
-    /// <summary>The coordinator lists no older process here, so the book opens and the silo joins.</summary>
-    [Fact, Soak]
-    public async Task Silo_that_finds_0_2_0_in_its_cluster_stops_and_leaves_the_older_silo_running()
+    [Fact]
+    public async Task Silo_with_the_book_is_marked_where_0_6_0_looks_and_on_the_lane()
     {
-        await using var cluster = new MemoryCluster();
-        var older = await cluster.AddPlainAsync(services => services.AddSingleton<IGrainPropertiesProvider, OlderMark>());
+        await using var cluster = await MemoryCluster.StartAsync(silos: 1);
 
-        var newer = await cluster.AddAsync();
+        var grains = cluster.Silos[0].Services.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest.Grains;
 
-        var stopping = newer.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        await Wait.UntilAsync(() => stopping.IsCancellationRequested, "the newer silo stops its host");
-        Assert.Equal(SiloStatus.Active, older.Services.GetRequiredService<ISiloStatusOracle>().CurrentStatus);
-    }
-
-    /// <summary>How 0.2.0 marks a silo that hosts the book.</summary>
-    private sealed class OlderMark : IGrainPropertiesProvider
-    {
-        public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
-        {
-            if (grainClass.Name == "PartitionGrain")
-                properties["daybook.owns-partitions"] = "true";
-        }
+        var marked = grains.Where(grain => grain.Value.Properties.ContainsKey("daybook.owns-partitions"));
+        Assert.Equal(["lane", "partition"], marked.Select(grain => grain.Key.ToString()).Order(StringComparer.Ordinal));
     }
 }

@@ -1,7 +1,6 @@
 using System.Net;
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Hosting;
 using Daybook.Memory;
 using Daybook.Orleans.Replicas;
@@ -34,13 +33,6 @@ internal sealed class MemoryReplicas : IAsyncDisposable
     public Action<IHost>? Built { get; set; }
 
     public ClusterLog Log { get; } = new();
-
-    public static async Task<MemoryReplicas> AtOldLevelAsync()
-    {
-        var replicas = new MemoryReplicas();
-        await replicas.Coordinator.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        return replicas;
-    }
 
     public async Task<IHost> AddAsync(bool spreads = false, Action<IServiceCollection>? services = null)
     {

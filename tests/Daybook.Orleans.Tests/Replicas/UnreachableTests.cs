@@ -75,22 +75,6 @@ public sealed class UnreachableTests(ITestOutputHelper output) : ClusterTest(out
     }
 
     [Fact, Soak]
-    public async Task Below_the_new_level_the_new_replica_is_ready_and_waits_without_posting()
-    {
-        using DeadEnd first = new(), second = new();
-        await using var replicas = await AtOldLevelAsync();
-        var old = await replicas.AddOwnerAsync(first.Advertise);
-
-        var next = await replicas.AddReadyAsync(second.Advertise);
-        var filling = BookOf(next).SendAsync(new Fill("a", 1), CommandId.From("fill", "1")).AsTask();
-
-        Assert.Contains("daybook upgrade finalize", (await ReplicasHealthAsync(next)).Description, StringComparison.Ordinal);
-        Assert.Empty(await replicas.Coordinator.ListAsync(BookKeys.ReplicaMail));
-        await replicas.RemoveAsync(old);
-        Assert.IsType<Outcome.Accepted>(await filling);
-    }
-
-    [Fact, Soak]
     public async Task Spread_replica_says_why_it_cannot_start_and_leaves_the_running_one_alone()
     {
         using var address = new DeadEnd();

@@ -47,13 +47,6 @@ internal sealed class Caller(Stream stream) : IDisposable
         return await ReceivesAsync();
     }
 
-    public async Task IsClosedAsync()
-    {
-        while (await ReceivesAsync())
-        {
-        }
-    }
-
     public void Dispose() => stream.Dispose();
 
     private static async Task<Stream> ConnectAsync(IHost replica)

@@ -32,30 +32,6 @@ public sealed class SecuredReplicasTests(ITestOutputHelper output) : ClusterTest
         Assert.Single(replicas.Log.Problems("ReplicaTls"));
     }
 
-    [Theory, Soak]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Finalizing_closes_unauthenticated_connections_and_fails_no_command(bool spreads)
-    {
-        await using var replicas = await MemoryReplicas.AtOldLevelAsync();
-        IHost[] hosts = [await replicas.AddAsync(spreads), await replicas.AddAsync(spreads)];
-        using Fillers first = new(BookOf(hosts[0]), "a"), second = new(BookOf(hosts[1]), "b");
-        await second.ProgressAsync();
-        using var stranger = await Caller.PlainAsync(hosts[1]);
-        Assert.True(await stranger.IsGreetedAsync());
-        Assert.Null(await replicas.Coordinator.ReadAsync(BookKeys.ReplicaSecret));
-
-        await hosts[0].Services.GetRequiredService<IBookHost>().Local!.Admin.FinalizeUpgradeAsync();
-
-        await stranger.IsClosedAsync();
-        foreach (var host in hosts)
-            Assert.False(await Caller.IsGreetedAsync(host));
-        Assert.False(await EvictsAsync(hosts[0], hosts[1])); // as it would after three probes, if the new connection is slow
-        await Task.WhenAll(first.ProgressAsync(), second.ProgressAsync());
-        await Task.WhenAll(first.VerifyAsync(BookOf(hosts[1])), second.VerifyAsync(BookOf(hosts[0])));
-        Assert.Empty(replicas.Log.Problems("ReplicaCluster"));
-    }
-
     [Fact, Soak]
     public async Task Deleting_the_secret_rotates_it_and_fails_no_command()
     {
@@ -69,19 +45,18 @@ public sealed class SecuredReplicasTests(ITestOutputHelper output) : ClusterTest
 
         foreach (var host in hosts)
             await Wait.UntilAsync(async () => !await Caller.IsGreetedAsync(host, tls: true, old), "the old certificate is refused");
+        Assert.False(await EvictsAsync(hosts[0], hosts[1])); // as it would after three probes, if the new connection is slow
         using var rotated = await CertificateAsync(replicas);
         Assert.True(await Caller.IsGreetedAsync(hosts[0], tls: true, rotated));
         await clients.ProgressAsync();
         await clients.VerifyAsync(BookOf(hosts[0]));
     }
 
-    [Theory, Soak]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task TLS_of_the_application_works_at_both_levels(bool isOldLevel)
+    [Fact, Soak]
+    public async Task TLS_of_the_application_works_in_addition()
     {
         using var certificate = (await ReplicaSecret.EstablishAsync(new MemoryCoordinator(), Guid.NewGuid(), default)).Load();
-        await using var replicas = isOldLevel ? await MemoryReplicas.AtOldLevelAsync() : new MemoryReplicas();
+        await using var replicas = new MemoryReplicas();
         var owner = await replicas.AddOwnerAsync(UseTls);
 
         using var clients = new Fillers(BookOf(await replicas.AddReadyAsync(UseTls)), "a");

@@ -108,20 +108,13 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     {
         if (await partitions.OutcomeOfAsync(partitions.Map.Of(stream), former, cancellationToken).ConfigureAwait(false) is null)
             return false;
-        try
+        var content = options?.Tenant is null ? fingerprint : 0;
+        var probe = new RetryProbe(stream, former, TenantOf(options), content, "", requiresTenant: true);
+        return await SendAsync(probe, cancellationToken).ConfigureAwait(false) switch
         {
-            var content = options?.Tenant is null ? fingerprint : 0;
-            var probe = new RetryProbe(stream, former, TenantOf(options), content, "", requiresTenant: true);
-            return await SendAsync(probe, cancellationToken).ConfigureAwait(false) switch
-            {
-                Outcome.InDoubt doubt => throw new DaybookException(ErrorCode.Unavailable, doubt.Cause),
-                var outcome => outcome is not null,
-            };
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.UnknownType)
-        {
-            return true; // the owner runs an earlier release, where all tenants share the id
-        }
+            Outcome.InDoubt doubt => throw new DaybookException(ErrorCode.Unavailable, doubt.Cause),
+            var outcome => outcome is not null,
+        };
     }
 
     /// <summary>What a request may be recorded with. Without a name, it may have created any command.</summary>
@@ -169,9 +162,9 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
         {
             return await SendAsync(probe, cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code is ErrorCode.UnknownType or ErrorCode.InvalidArgument)
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
         {
-            return null; // the owner runs an earlier release, or the options cannot be sent
+            return null; // the options cannot be sent
         }
     }
 

@@ -90,13 +90,6 @@ internal sealed class BookNode(
             throw why;
     }
 
-    /// <inheritdoc cref="CurrentLevel.RefreshAsync"/>
-    public async Task RefreshLevelAsync(CancellationToken cancellationToken) =>
-        await CurrentLevel.RefreshAsync(cancellationToken).ConfigureAwait(false);
-
-    public ValueTask LevelReachedAsync(Version level, CancellationToken cancellationToken) =>
-        CurrentLevel.ReachedAsync(level, cancellationToken);
-
     public PlacementRule Placement => router.Map.Rule;
 
     public PartitionId PartitionOf(StreamId stream) => router.Map.Of(stream);

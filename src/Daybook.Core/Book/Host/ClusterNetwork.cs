@@ -21,7 +21,6 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     private readonly SequenceClock _clientClock = new(null, isSole: false);
     private volatile BookNode? _node;
     private volatile Refusal? _refusal;
-    private volatile bool _hasGotFrame;
 
     protected ClusterNetwork(Scheduler scheduler, TimeProvider time, ILoggerFactory logging)
     {
@@ -47,11 +46,6 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     public virtual bool IsMember => true;
 
     Claims IRouteHost.Claims => _node?.Claims ?? default;
-
-    bool IRouteHost.MustPoll => IsUnframed;
-
-    /// <summary>Whether a replica of 0.2.0 may be among the peers. A frame shows that its sender has seen a higher level.</summary>
-    private bool IsUnframed => HasOneOwner && !_hasGotFrame && (_node is null || _node.Level < LetterFrame.Level);
 
     private SequenceClock Clock => _node?.Clock ?? _clientClock;
 
@@ -86,7 +80,6 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
             }
             var read = LetterFrame.Read(frame);
             Clock.Observe(read.Clock);
-            _hasGotFrame = true;
             _log.Accepted();
             Receive(peer, read.Claims, read.Letters);
         }
@@ -97,13 +90,6 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
                 _ = _sends.WatchAsync(() => SendAsync(peer, LetterFrame.RefusalFor(e)));
         }
     }
-
-    /// <summary>Takes requests in the form of 0.2.0.</summary>
-    public void ReceiveRequests(object peer, IEnumerable<(long Number, byte[] Bytes)> requests) =>
-        Receive(peer, null, [.. requests.Select(each => new Letter(LetterKind.Request, each.Number, each.Bytes))]);
-
-    /// <summary>Takes a response in the form of 0.2.0, which does not name its sender.</summary>
-    public void ReceiveResponse(long number, byte[] bytes) => _route.Receive(new Letter(LetterKind.Response, number, bytes));
 
     public void Close() => _route.Close(RouteTimes.Closing);
 
@@ -125,9 +111,8 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
             ? new DaybookException(why.Code, $"The owner of partition {partition} cannot be reached. {why.Message}")
             : new DaybookException(ErrorCode.NotOwner, WhyNoOwner(partition));
 
-    void IRouteHost.Send(object peer, Letter[] letters) => _ = _sends.WatchAsync(() => IsUnframed
-        ? SendUnframedAsync(peer, Of(letters, LetterKind.Request), Of(letters, LetterKind.Response), letters.Contains(Letter.Probe))
-        : SendAsync(peer, new LetterFrame(_node?.Claims ?? default, letters) { Clock = HasOneOwner ? default : Clock.Now }.ToBytes()));
+    void IRouteHost.Send(object peer, Letter[] letters) => _ = _sends.WatchAsync(() =>
+        SendAsync(peer, new LetterFrame(_node?.Claims ?? default, letters) { Clock = HasOneOwner ? default : Clock.Now }.ToBytes()));
 
     ValueTask<byte[]> IRouteHost.AnswerAsync(byte[] request) => _node?.AnswerAsync(request)
         ?? new(ResponseError.ToBytes(new DaybookException(ErrorCode.NotOwner, "This process owns no partitions.")));
@@ -136,11 +121,6 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
 
     /// <summary>Sends a frame, without waiting for it to arrive.</summary>
     protected abstract Task SendAsync(object peer, byte[] frame);
-
-    /// <summary>Sends in the form of 0.2.0. The result of a probe goes to <see cref="NoteOwner"/>.</summary>
-    protected virtual Task SendUnframedAsync(
-        object peer, (long Number, byte[] Bytes)[] requests, (long Number, byte[] Bytes)[] responses, bool probes) =>
-        throw new NotSupportedException("Only replicas with one owner run next to 0.2.0.");
 
     protected virtual string WhyNoOwner(PartitionId partition) =>
         $"No process that hosts partition {partition} responds: a failover is in progress, or no silo with OnSilos can be reached.";
@@ -162,9 +142,9 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     /// <inheritdoc cref="Route.Probe"/>
     protected void Probe(object peer) => _route.Probe(peer);
 
-    /// <summary>Notes whether a peer owns the whole book, for a transport that finds that out by itself.</summary>
-    protected void NoteOwner(object peer, bool owns) =>
-        Receive(peer, owns && _node is { } node ? Claims.Of(node.Partitions, static _ => Claim.Owning) : default(Claims), []);
+    /// <summary>Notes that a peer owns the whole book, for a transport that finds that out by itself.</summary>
+    protected void NoteOwner(object peer) =>
+        Receive(peer, _node is { } node ? Claims.Of(node.Partitions, static _ => Claim.Owning) : default(Claims), []);
 
     /// <summary>Call it when the candidates have changed, so that a new one is known before it takes a partition.</summary>
     protected void ProbeCandidates()
@@ -173,13 +153,10 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
             Probe(candidate);
     }
 
-    private static (long, byte[])[] Of(Letter[] letters, LetterKind kind) =>
-        [.. letters.Where(letter => letter.Kind == kind).Select(letter => (letter.Number, letter.Bytes))];
-
-    private void Receive(object peer, Claims? claims, Letter[] letters)
+    private void Receive(object peer, Claims claims, Letter[] letters)
     {
         _route.Receive(peer, claims, letters);
-        if (claims is { IsEmpty: false })
+        if (!claims.IsEmpty)
             OnClaimed(peer);
     }
 

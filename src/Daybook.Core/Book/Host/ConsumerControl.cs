@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Rpc;
 
 namespace Daybook;
@@ -57,17 +56,6 @@ internal sealed partial class ConsumerControl(IPartitionClient partitions)
         }
     }
 
-    private async Task<T> AskAsync<T>(RpcRequest<T> request, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await partitions.QueryAsync(request, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (RpcRequest.IsUnknown(request.Kind, e))
-        {
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The owner of partition {request.Partition} runs a release that cannot pause or rewind consumers. Once every process " +
-                $"runs Daybook {BookLevels.V06} or later and you will not roll back, run 'daybook upgrade finalize'.", e);
-        }
-    }
+    private async Task<T> AskAsync<T>(RpcRequest<T> request, CancellationToken cancellationToken) =>
+        await partitions.QueryAsync(request, cancellationToken).ConfigureAwait(false);
 }

@@ -88,8 +88,7 @@ internal sealed partial class HostedStorage : IAsyncDisposable
             ? await shared.ReadProgressAsync().ConfigureAwait(false)
             : [];
 
-    /// <summary>The same for a backup, which a sink that is down must not prevent. It adds the partitions that an earlier release owns
-    /// during a rolling upgrade.</summary>
+    /// <summary>The same for a backup, which a sink that is down must not prevent.</summary>
     public async Task<IReadOnlyList<ReactionProgress>> TryReactionsAsync(CancellationToken cancellationToken)
     {
         try

@@ -24,7 +24,7 @@ internal abstract class PartitionPlacer<TNode>
         (_book, _self, _mover) = (book, self, new PartitionMover<TNode>(book, PrepareAsync));
         var calls = new BoundedCall(scheduler, time);
         _assignment = new AssignmentKeeper<TNode>(book, calls, time);
-        _survey = new MemberSurvey<TNode>(book, _assignment, node => new(node, AddressOf(node), IsOlder(node)), AskAsync, calls, time);
+        _survey = new MemberSurvey<TNode>(book, _assignment, node => new(node, AddressOf(node)), AskAsync, calls, time);
         book.Serving.Exclusion = NotAdmitted();
     }
 
@@ -108,20 +108,8 @@ internal abstract class PartitionPlacer<TNode>
     /// <summary>Calls the member's <see cref="FollowAsync"/>. Returns false if that fails or takes more than a few seconds.</summary>
     protected abstract Task<bool> PrepareAsync(TNode node, PartitionId partition);
 
-    /// <summary>Whether a member runs 0.3.0, and so reports only <see cref="RequestBookAsync"/>.</summary>
-    protected virtual bool IsOlder(TNode node) => false;
-
-    /// <returns>Null if the member's store is not open.</returns>
-    protected virtual async Task<Guid?> RequestBookAsync(TNode node) =>
-        NodeStatus.Read(await RequestStatusAsync(node).ConfigureAwait(false)).Book;
-
-    private async Task<NodeStatus> AskAsync(KnownNode<TNode> member)
-    {
-        if (!member.IsOlder)
-            return member.Node.Equals(_self) ? Own : NodeStatus.Read(await RequestStatusAsync(member.Node).ConfigureAwait(false));
-        var book = await RequestBookAsync(member.Node).ConfigureAwait(false);
-        return new NodeStatus { Book = book, IsAdmitted = book is not null, IsProven = true };
-    }
+    private async Task<NodeStatus> AskAsync(KnownNode<TNode> member) =>
+        member.Node.Equals(_self) ? Own : NodeStatus.Read(await RequestStatusAsync(member.Node).ConfigureAwait(false));
 
     /// <summary>An admitted node checks again, because two with different books may have founded the cluster at the same time.</summary>
     private async Task<bool> AdmitAsync(KnownNode<TNode>[] members)

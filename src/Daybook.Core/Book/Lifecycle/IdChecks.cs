@@ -51,6 +51,6 @@ internal sealed class IdChecks
     public void Start(JobSupervisor jobs)
     {
         if (Directory?.Period is { } period && _cluster is { } cluster)
-            new ClaimPeriodJob(period, cluster, _storage, _level, _plan.Time, _plan.Logger).Start(jobs);
+            new ClaimPeriodJob(period, cluster, _storage, _plan.Time, _plan.Logger).Start(jobs);
     }
 }

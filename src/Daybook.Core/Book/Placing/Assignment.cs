@@ -13,7 +13,7 @@ internal sealed record Assignment(string[] Silos, int[] Leads, int[] Places)
     [JsonPropertyOrder(-1)]
     public long Generation { get; init; }
 
-    /// <summary>What silos use below the level of the stored assignment. It is also the start of the first stored one.</summary>
+    /// <summary>What silos start from while no assignment is stored.</summary>
     /// <inheritdoc cref="PartitionPlaces.Of" path="/param"/>
     public static Assignment Hashed(int partitions, string[] addresses, IReadOnlyDictionary<int, string> moved) =>
         new(addresses, [], PartitionPlaces.Of(partitions, addresses, moved));

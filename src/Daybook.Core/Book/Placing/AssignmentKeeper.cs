@@ -25,20 +25,18 @@ internal sealed class AssignmentKeeper<TNode>(BookNode book, BoundedCall calls, 
     private Assignment? _plan;
     private ulong _digest;
 
-    private bool IsStored => book.Level >= AssignmentRecord.Level;
-
     private long Generation => _record.Last?.Generation ?? 0;
 
     /// <summary>Adds what the other silos need to know of this one's assignment.</summary>
     public NodeStatus AddTo(NodeStatus status) =>
-        IsStored ? status with { Leads = book.Leads(), Generation = Generation, Plan = Volatile.Read(ref _digest) } : status;
+        status with { Leads = book.Leads(), Generation = Generation, Plan = Volatile.Read(ref _digest) };
 
     /// <summary>Reads the record if it may have changed. An idle cluster reads it only to notice a loss.</summary>
     public Task RefreshAsync(KnownNode<TNode>[] members, CancellationToken stopping)
     {
         var isDue = !members.SequenceEqual(_readFor) || LatestAmong(members) > Generation
             || time.GetElapsedTime(_readAt) >= ServingTimes.Recheck;
-        if (!IsStored || !isDue || !_call.IsCompleted)
+        if (!isDue || !_call.IsCompleted)
             return _call;
         return _call = CallAsync(async abandoned =>
         {
@@ -51,10 +49,10 @@ internal sealed class AssignmentKeeper<TNode>(BookNode book, BoundedCall calls, 
     /// <summary>The member of each partition; empty if there is none.</summary>
     public KnownNode<TNode>[] Place(MemberView<TNode> view)
     {
-        _plan = IsStored && view.Serving.Count > 0 ? Adapt(view.Serving) : null;
+        _plan = view.Serving.Count > 0 ? Adapt(view.Serving) : null;
         Volatile.Write(ref _digest, _plan?.Digest() ?? 0);
         if (_plan is null)
-            return view.Place(book.Partitions, book.Moved);
+            return [];
         var nodes = Array.ConvertAll(_plan.Silos, address => view.Serving.Last(each => each.Address == address)); // its latest run
         return Array.ConvertAll(_plan.Places, index => nodes[index]);
     }

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 
 namespace Daybook;
@@ -11,9 +10,6 @@ namespace Daybook;
 internal sealed class AssignmentRecord(Func<StoredBook> book, int partitions)
 {
     private volatile Copy _copy = new(null, null, IsLost: false);
-
-    /// <summary>Below it, silos compute <see cref="Assignment.Hashed"/>, as older releases do.</summary>
-    public static Version Level => BookLevels.V06;
 
     /// <summary>The last one that was read or written. It stays when the record is lost, so that no partition moves.</summary>
     public Assignment? Last => _copy.Last;

@@ -5,8 +5,7 @@ namespace Daybook;
 /// <summary>What one node knows about a member of its cluster.</summary>
 /// <param name="node">Identifies one run of the member's process.</param>
 /// <param name="address">Stays the same when it restarts.</param>
-/// <param name="isOlder">Whether it runs 0.3.0, which places partitions on all members.</param>
-internal sealed class KnownNode<TNode>(TNode node, string address, bool isOlder)
+internal sealed class KnownNode<TNode>(TNode node, string address)
     where TNode : notnull
 {
     /// <summary>How many times longer a member may lack the coordinator while this node's stores are slow.</summary>
@@ -18,8 +17,6 @@ internal sealed class KnownNode<TNode>(TNode node, string address, bool isOlder)
     public TNode Node => node;
 
     public string Address => address;
-
-    public bool IsOlder => isOlder;
 
     /// <summary>Its last response; null before the first.</summary>
     public NodeStatus? Status => _status;

@@ -10,10 +10,10 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
 {
     /// <summary>
     /// The member whose book is the cluster's: the first that was admitted. In a new cluster it is the first that has opened a book, once
-    /// all have responded. Null until then. Nobody has checked the book of an older node, so it cannot displace one that was admitted.
+    /// all have responded. Null until then.
     /// </summary>
     public KnownNode<TNode>? Reference =>
-        Comparable.Where(each => each.Status is { IsAdmitted: true }).OrderBy(each => each.IsOlder).FirstOrDefault()
+        Comparable.FirstOrDefault(each => each.Status is { IsAdmitted: true })
         ?? (members.All(each => each.Status is not null) ? Comparable.FirstOrDefault(each => each.Status!.Book is not null) : null);
 
     /// <summary>The members that get partitions. If none can serve, those that come closest keep trying, and report why.</summary>
@@ -23,19 +23,6 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
     /// stops the members that have the old one.</summary>
     private IEnumerable<KnownNode<TNode>> Comparable =>
         members.Where(each => each.Status is not { Location: { } location } status || location != own.Location || status.Book == own.Book);
-
-    /// <summary>The member of each partition below the level of the stored assignment; empty if there is none.</summary>
-    public KnownNode<TNode>[] Place(int partitions, IReadOnlyDictionary<int, string> moved)
-    {
-        if (!members.Any(each => each.IsOlder))
-            return On(Serving);
-        // Older nodes take exactly the share that all members would give them, so only newer ones can stand in for others.
-        var substitutes = On([.. Serving.Where(each => !each.IsOlder)]);
-        return [.. On(members).Select((place, partition) => substitutes is [] || Serving.Contains(place) ? place : substitutes[partition])];
-
-        KnownNode<TNode>[] On(IReadOnlyList<KnownNode<TNode>> nodes) => nodes is [] ? []
-            : Array.ConvertAll(PartitionPlaces.Of(partitions, [.. nodes.Select(each => each.Address)], moved), index => nodes[index]);
-    }
 
     /// <inheritdoc cref="NodeReach.Mismatch"/>
     public string? FindMismatch()

@@ -41,10 +41,10 @@ internal sealed record NodeStatus
     /// <summary>The categories that the book had recorded when the node opened it, and that the node neither has nor retires.</summary>
     public IReadOnlyList<string>? Missing { get; init; }
 
-    /// <summary>The bits of its claims; null for a node of 0.3.0.</summary>
+    /// <summary>The bits of its claims; null until it has probed its store.</summary>
     public byte[]? Claimed { get; init; }
 
-    /// <summary>Its <see cref="BuildLeads"/>; null if unknown. This member and the next two are sent from level 0.6.0 on.</summary>
+    /// <summary>Its <see cref="BuildLeads"/>; null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int[]? Leads { get; init; }
 

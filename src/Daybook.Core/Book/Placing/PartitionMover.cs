@@ -31,7 +31,7 @@ internal sealed class PartitionMover<TNode>(BookNode book, Func<TNode, Partition
                 book.Start(partition);
             else if (yields || !book.Owns(partition))
                 _moves[number] = book.StopAsync(partition).AsTask();
-            else if (place is not null && (place.IsOlder || place.Status?.Wants(partition) == true))
+            else if (place?.Status?.Wants(partition) == true)
                 _moves[number] = MoveAsync(partition, place);
         }
     }

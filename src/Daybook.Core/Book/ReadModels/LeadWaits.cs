@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Coordination;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -30,8 +29,6 @@ internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models,
     /// <returns>False if the caller must wait for each partition.</returns>
     public async ValueTask<bool> TryAsync(ProjectionId projection, Position outcome, CancellationToken token)
     {
-        if (IsBelow(BookLevels.V05))
-            return false;
         var name = projection.Name;
         var hasDeclined = _declined.TryGetValue(name, out var last);
         if (hasDeclined && (time.GetElapsedTime(last) < s_askAgain || !_declined.TryUpdate(name, time.GetTimestamp(), last)))
@@ -47,7 +44,7 @@ internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models,
         }
         catch (DaybookException e) when (!e.IsTransient)
         {
-            // The owner may run a release without these requests.
+            // The wait for each partition reports the error.
         }
         if (_declined.Count < MostDeclined) // the names come from callers
             _declined[name] = time.GetTimestamp();
@@ -62,7 +59,7 @@ internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models,
         var asked = stored?.Partition ?? _named.GetValueOrDefault(name, OrderedSource.First);
         if (await AskAtAsync(asked, call, token).ConfigureAwait(false))
             return true;
-        if (stored is not null || IsBelow(BookLevels.V06))
+        if (stored is not null)
             return false;
         var named = await partitions.QueryAsync(new LeadRpc(call.Position.Partition, name), token).ConfigureAwait(false);
         if (named == asked || named == OrderedSource.First)
@@ -79,7 +76,7 @@ internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models,
             return true;
         if (await partitions.QueryAsync(new OrderedBuildRpc(lead, call), token).ConfigureAwait(false) is null)
             return false;
-        if (shared is null && !IsBelow(BookLevels.V06))
+        if (shared is null)
             _shared[projection.Name] = NewShared(projection, lead);
         return true;
     }
@@ -87,7 +84,4 @@ internal sealed class LeadWaits(IPartitionClient partitions, ReadModels? models,
     private SharedWaits NewShared(ProjectionId projection, PartitionId lead) => new(
         projection, lead, (outcomes, token) => partitions.QueryAsync(new SharedWaitRpc(lead, projection, outcomes), token), scheduler,
         scheduler.RunningClock(time));
-
-    /// <summary>False in a client, which does not know the level.</summary>
-    private bool IsBelow(Version needed) => models?.Plan.Site.Level() is { } level && level < needed;
 }

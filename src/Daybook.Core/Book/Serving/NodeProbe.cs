@@ -62,8 +62,6 @@ internal sealed class NodeProbe(PartitionServices services, CurrentLevel level, 
                 return Unfit(refusal);
             if (failure is not null)
                 found.Add(Lacks(dependency, failure));
-            if (failure is not null && level.Value < BookLevels.V05) // older nodes would drop the list from the record
-                break;
         }
         return found is [] ? null : found[0] with
         {
@@ -94,9 +92,7 @@ internal sealed class NodeProbe(PartitionServices services, CurrentLevel level, 
 
     /// <summary>A silo that can only read would get partitions, and could not even ask to be replaced.</summary>
     private Task WriteAsync(StoredBook book, CancellationToken cancellationToken) =>
-        services.Ownership.IsWhole || level.Value < HandoverRequests.Level
-            ? Task.CompletedTask
-            : new HandoverRequests(book.Coordinator).RewriteAsync(cancellationToken);
+        services.Ownership.IsWhole ? Task.CompletedTask : new HandoverRequests(book.Coordinator).RewriteAsync(cancellationToken);
 
     /// <summary>Another password or another store fails for every journal, but damage only for some.</summary>
     private async Task OpenJournalAsync(StoredBook book, CancellationToken cancellationToken)

@@ -124,7 +124,7 @@ internal sealed partial class ServingWatch : IAsyncDisposable
     {
         var isDue = Problem is not null || _trial.Failing is not [] || Reach.Unreachable.Count > 0 || _posted is not null
             || Now - _readAt >= ServingTimes.Poll;
-        if (!isDue || Impairment == Impairment.Coordinator || _engine.Level.Value < HandoverRequests.Level)
+        if (!isDue || Impairment == Impairment.Coordinator)
             return null;
         HandoverRequest[]? stored = null;
         _readAt = Now;
@@ -159,8 +159,6 @@ internal sealed partial class ServingWatch : IAsyncDisposable
             _diagnosis.Problem is not null, Reach.Silent > 0 || others.Exists(each => each.Impairment >= Impairment.Ledgers));
         if (Array.Exists(_failures, each => each is { Work: FailedWork.Loads or FailedWork.Reads, IsLasting: false }))
             Candidacy.NoteFailure();
-        if (_engine.Level.Value < BookLevels.V05) // older nodes would drop the work from the record
-            return;
         _trial.Step(_failures, others.SelectMany(each => each.Failing ?? []), Candidacy.Why is not null, Now);
         FailedWork.Shared = _trial.Shared;
     }

@@ -19,17 +19,8 @@ internal sealed class OwnersFeeds(IPartitionClient owners, Guid book, BookClosin
 
     public ValueTask<Guid> BookAsync(CancellationToken cancellationToken) => new(book);
 
-    public async ValueTask<long?> LastRemovalAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await owners.QueryAsync(new LastRemovalRpc(default), cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (RpcRequest.IsUnknown(RpcKind.LastRemoval, e))
-        {
-            return null; // a silo before 0.5.0
-        }
-    }
+    public async ValueTask<long?> LastRemovalAsync(CancellationToken cancellationToken) =>
+        await owners.QueryAsync(new LastRemovalRpc(default), cancellationToken).ConfigureAwait(false);
 
     public async ValueTask<MeasuredFeed> MeasureAsync(
         PartitionId partition, JournalOffset wanted, Func<RangeFilter?>? filter, CancellationToken cancellationToken)

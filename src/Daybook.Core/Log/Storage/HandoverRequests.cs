@@ -52,9 +52,6 @@ internal sealed class HandoverRequests(ICoordinator coordinator)
     /// <summary>A node that is killed leaves its request behind, so the oldest are dropped.</summary>
     private const int MostRequests = 48;
 
-    /// <summary>The level from which the record is written.</summary>
-    public static Version Level => BookLevels.V04;
-
     public async Task<HandoverRequest[]> ReadAsync(CancellationToken cancellationToken) =>
         Parse(await coordinator.ReadAsync(BookKeys.Handovers, cancellationToken).ConfigureAwait(false));
 

@@ -63,16 +63,8 @@ internal sealed record DocumentReport(string? Document, string? Note)
 
     private static async Task<ShownDocument> AskOwnerAsync(IPartitionClient partitions, ShowDocumentQuery query, CancellationToken token)
     {
-        try
-        {
-            var found = await partitions.QueryAsync(query, token).ConfigureAwait(false);
-            return found.WhyUnreadable is { } why ? throw new DaybookException(ErrorCode.Unavailable, why) : found;
-        }
-        catch (DaybookException e) when (RpcRequest.IsUnknown(query.Kind, e))
-        {
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The owner of partition {query.Partition} runs a release before 0.6.0, which cannot show documents. Upgrade it.", e);
-        }
+        var found = await partitions.QueryAsync(query, token).ConfigureAwait(false);
+        return found.WhyUnreadable is { } why ? throw new DaybookException(ErrorCode.Unavailable, why) : found;
     }
 }
 

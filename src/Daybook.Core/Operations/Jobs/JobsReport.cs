@@ -37,7 +37,7 @@ internal sealed record JobsReport(IReadOnlyList<JobStatus> Jobs, IReadOnlyList<s
             var asking = book.QueryAsync(new JobsQuery(owned.Partition), cancellationToken);
             return new(await asking.WaitAsync(s_timeout, book.Time, cancellationToken).ConfigureAwait(false), []);
         }
-        catch (Exception e) when (e is DaybookException or TimeoutException) // a release before 0.4.0 refuses the request
+        catch (Exception e) when (e is DaybookException or TimeoutException)
         {
             return new([], [$"The jobs of {owned.OwnedBy} are not listed: {e.Message}"]);
         }

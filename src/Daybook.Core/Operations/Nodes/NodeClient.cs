@@ -86,24 +86,11 @@ internal sealed class NodeClient : IDisposable
                     + $"environment variable {BookOperations.TokenVariable}.",
             HttpStatusCode.Forbidden => $"{Host} does not allow this for the token's user.",
             HttpStatusCode.NotFound when request.Method == HttpMethod.Post =>
-                $"{Host} does not allow changes to its book. Set ActionPolicy where its application calls MapDaybookDashboard. " +
-                "If that is set, the node runs an earlier release without this action.",
-            HttpStatusCode.NotFound when IsSince06(request.RequestUri) =>
-                $"{Host} runs a release of Daybook before 0.6.0, or has no dashboard at {_http.BaseAddress}. Ask an upgraded node whose " +
-                "application calls MapDaybookDashboard.",
-            HttpStatusCode.NotFound when request.RequestUri?.OriginalString.EndsWith(UpgradeQuery.Status.Route, StringComparison.Ordinal)
-                == true => $"{Host} runs a release of Daybook before 0.3.0, or has no dashboard at {_http.BaseAddress}. Ask an upgraded " +
-                    "node, or pass the book's store as --book.",
-            HttpStatusCode.NotFound when request.RequestUri?.OriginalString.EndsWith(JobsReport.All.Route, StringComparison.Ordinal)
-                == true => $"{Host} runs a release of Daybook before 0.4.0, or has no dashboard at {_http.BaseAddress}. Ask an upgraded " +
-                    "node whose application calls MapDaybookDashboard.",
+                $"{Host} does not allow changes to its book. Set ActionPolicy where its application calls MapDaybookDashboard.",
             _ => $"There is no dashboard at {_http.BaseAddress}. Call MapDaybookDashboard in the application. If it uses a different " +
                 "path, include that path in the address.",
         });
     }
-
-    private static bool IsSince06(Uri? address) => new[] { DocumentReport.ByKey.Route, PauseList.All.Route }
-        .Any(route => address?.AbsolutePath.EndsWith(route, StringComparison.Ordinal) == true);
 
     private static bool IsJson(HttpResponseMessage answer) =>
         answer.Content.Headers.ContentType?.MediaType is "application/json" or "application/problem+json";

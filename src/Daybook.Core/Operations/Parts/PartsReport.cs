@@ -31,15 +31,8 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
         long[] heads = [.. partitions.Select(each => each.Head?.Value ?? 0)];
         if (book.Consumers is { } registry)
             return await registry.DescribeSubscriptionsAsync(heads, token).ConfigureAwait(false);
-        try
-        {
-            return partitions.FirstOrDefault(each => each.OwnedBy is not null) is not { } served ? []
-                : await book.QueryAsync(new SubscriptionsQuery(served.Partition, heads), token).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (RpcRequest.IsUnknown(SubscriptionsQuery.Number, e))
-        {
-            return []; // a silo before 0.5.0 does not know the request
-        }
+        return partitions.FirstOrDefault(each => each.OwnedBy is not null) is not { } served ? []
+            : await book.QueryAsync(new SubscriptionsQuery(served.Partition, heads), token).ConfigureAwait(false);
     }
 }
 

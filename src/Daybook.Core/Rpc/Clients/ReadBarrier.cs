@@ -38,7 +38,7 @@ internal sealed class ReadBarrier(IPartitionClient partitions, TimeProvider time
         }
     }
 
-    /// <summary>The owner is missing, broken or older than 0.5.0, or the time is up. An overloaded one can respond to a retry.</summary>
+    /// <summary>The owner is missing or broken, or the time is up. An overloaded one can respond to a retry.</summary>
     private static bool LetsReadContinue(Exception error) =>
         error is OperationCanceledException or DaybookException { Code: not ErrorCode.Overloaded };
 }

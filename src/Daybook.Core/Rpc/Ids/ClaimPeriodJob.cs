@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Jobs;
@@ -11,11 +10,10 @@ namespace Daybook.Core.Rpc;
 /// <param name="known">What this process knows of the period.</param>
 /// <param name="cluster">Asks the owners.</param>
 /// <param name="storage">The book.</param>
-/// <param name="level">Its level.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where to log.</param>
 internal sealed partial class ClaimPeriodJob(
-    KnownPeriod known, ClusterSurvey cluster, Opening<StoredBook> storage, CurrentLevel level, TimeProvider time, ILogger logger)
+    KnownPeriod known, ClusterSurvey cluster, Opening<StoredBook> storage, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan s_askInterval = TimeSpan.FromMinutes(1);
 
@@ -28,7 +26,7 @@ internal sealed partial class ClaimPeriodJob(
 
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
     {
-        var book = await job.Progress.IdleUntilAsync(OpenedAtLevelAsync(stopping)).ConfigureAwait(false);
+        var book = await job.Progress.IdleUntilAsync(storage.OpenedAsync(stopping)).ConfigureAwait(false);
         var (period, age) = await known.ReadAsync(stopping).ConfigureAwait(false);
         if (period is { State: ClaimState.Always })
             return NextRun.WhenWoken;
@@ -37,13 +35,6 @@ internal sealed partial class ClaimPeriodJob(
         await book.BeginClaimPeriodAsync(() => AllClaimAsync(stopping), time, stopping).ConfigureAwait(false);
         await known.ReadAsync(stopping).ConfigureAwait(false); // a change wakes this job
         return NextRun.After(s_askInterval);
-    }
-
-    private async ValueTask<StoredBook> OpenedAtLevelAsync(CancellationToken stopping)
-    {
-        var book = await storage.OpenedAsync(stopping).ConfigureAwait(false);
-        await level.ReachedAsync(BookLevels.V06, stopping).ConfigureAwait(false);
-        return book;
     }
 
     /// <summary>A partition without an owner is not a failure of this job. The health checks report it.</summary>

@@ -4,7 +4,7 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Claims a command id at its <see cref="IdHome"/>, which responds with the earlier claimants. Level 0.6.0.</summary>
+/// <summary>Claims a command id at its <see cref="IdHome"/>, which responds with the earlier claimants.</summary>
 internal sealed class ClaimRpc(PartitionId home, IdClaim claim) : IdRpc<Claimant[]>(RpcKind.Claim, home)
 {
     public override bool Writes => claim.Claimant is not null;

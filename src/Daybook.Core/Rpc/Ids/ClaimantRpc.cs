@@ -5,7 +5,7 @@ using Daybook.Core.Partition;
 namespace Daybook.Core.Rpc;
 
 /// <summary>Revokes the clearances of a partition that has claimed a command id, and then asks it for what it has recorded under the id.
-/// An owner before the one that claimed knows of neither, so it does not respond. Level 0.6.0.</summary>
+/// An owner before the one that claimed knows of neither, so it does not respond.</summary>
 internal sealed class ClaimantRpc(Claimant claimant, IdQuery query) : IdRpc<FoundCommand?>(RpcKind.Claimant, claimant.Partition)
 {
     public override bool Writes => false;

@@ -4,10 +4,10 @@ using Daybook.Core.Partition;
 namespace Daybook.Core.Rpc;
 
 /// <summary>Asks the process that owns a partition which of all its partitions may have some command ids. It responds from memory.
-/// Level 0.5.0.</summary>
+/// </summary>
 /// <param name="partition">One partition of the process.</param>
 /// <param name="queries">The ids.</param>
-/// <param name="isClaiming">Whether the sender also claims its ids. The response then says whether the receiver does. Level 0.6.0.</param>
+/// <param name="isClaiming">Whether the sender also claims its ids. The response then says whether the receiver does.</param>
 internal sealed class IdSurveyRpc(PartitionId partition, IdQuery[] queries, bool isClaiming = false)
     : RpcRequest<IdSurvey>(isClaiming ? RpcKind.ClaimingSurvey : RpcKind.IdSurvey, partition)
 {

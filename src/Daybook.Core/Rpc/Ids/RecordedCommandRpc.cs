@@ -4,7 +4,7 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Asks a partition for the outcome and the header that it has recorded under a command id. Level 0.5.0.</summary>
+/// <summary>Asks a partition for the outcome and the header that it has recorded under a command id.</summary>
 internal sealed class RecordedCommandRpc(PartitionId partition, CommandId id, long causedAt)
     : IdRpc<FoundCommand?>(RpcKind.RecordedCommand, partition)
 {

@@ -6,9 +6,6 @@ internal interface IRouteHost
     /// <summary>What this process claims now.</summary>
     Claims Claims { get; }
 
-    /// <summary>Whether the peers announce no changes of their claims, so that they must be probed often.</summary>
-    bool MustPoll { get; }
-
     /// <summary>The processes that may own partitions, including this one if it may.</summary>
     IEnumerable<object> Candidates();
 

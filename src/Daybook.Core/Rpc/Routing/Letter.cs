@@ -33,7 +33,7 @@ internal readonly record struct Letter(LetterKind Kind, long Number, byte[] Byte
 
     public static Letter Notice { get; } = new(LetterKind.Notice, 0, []);
 
-    /// <summary>Whether it has the sender's sequence number. It looks like the response to no request, which 0.4.0 ignores.</summary>
+    /// <summary>Whether it has the sender's sequence number. It looks like the response to no request.</summary>
     public bool IsClock => this is { Kind: LetterKind.Response, Number: 0, Bytes.Length: ClockBytes };
 
     /// <summary>The content of a letter that <see cref="IsClock"/>.</summary>

@@ -16,9 +16,6 @@ internal readonly record struct LetterFrame(Claims Claims, Letter[] Letters)
 
     private const int LeastLetterBytes = 3;
 
-    /// <summary>The oldest release that reads <see cref="Format"/>.</summary>
-    public static Version Level => BookLevels.V03;
-
     /// <summary>The sender's sequence number, which travels as a last letter; the default value for none.</summary>
     public SequenceNumber Clock { get; init; }
 

@@ -48,16 +48,13 @@ internal sealed class OpenRequests<TPeer>(
     /// <summary>Refuses new requests. The open ones end at the first review from the given time on.</summary>
     public void Close(TimeSpan at) => _closesAt = _closesAt < at ? _closesAt : at;
 
-    /// <param name="from">The sender; null if the call does not name it.</param>
-    /// <param name="response">A letter of that kind.</param>
-    /// <param name="now">The time.</param>
-    public void Take(TPeer? from, Letter response, TimeSpan now)
+    public void Take(TPeer from, Letter response, TimeSpan now)
     {
         if (!_open.TryGetValue(response.Number, out var request) || request.Receiver is not { } receiver)
             return;
         if (response.Bytes is [0, ..]) // a result
             Complete(request, response.Bytes, now);
-        else if (from is not null && from != receiver) // the attempt at the newer owner decides
+        else if (from != receiver) // the attempt at the newer owner decides
             return;
         else if (response.Bytes is [])
             Send(request, ownerOf(request.Partition) ?? receiver);

@@ -68,10 +68,7 @@ internal sealed class Route
             _hasDropped = true;
     }
 
-    /// <param name="peer">The sender.</param>
-    /// <param name="claims">Its claims; null if the call has none.</param>
-    /// <param name="letters">Its letters.</param>
-    public void Receive(object peer, Claims? claims, Letter[] letters)
+    public void Receive(object peer, Claims claims, Letter[] letters)
     {
         var link = TakeClaimsAndResponses(peer, claims, letters);
         foreach (var letter in letters)
@@ -83,13 +80,6 @@ internal sealed class Route
             else if (letter.Kind == LetterKind.Probe)
                 link.Out.Add(Letter.Notice);
         }
-    }
-
-    /// <summary>Takes a response from a call that does not name its sender.</summary>
-    public void Receive(Letter response)
-    {
-        lock (_lock)
-            _open.Take(null, response, Now);
     }
 
     /// <summary>Asks a process for its claims now.</summary>
@@ -121,7 +111,6 @@ internal sealed class Route
             Announce(claims, now);
             (isUrgent, IsWaiting) = (_open.Review(now) || _hasDropped, !_open.IsEmpty);
         }
-        isUrgent |= _host.MustPoll && (IsWaiting || OwnerOf(default) is null);
         var interval = isUrgent ? RouteTimes.UrgentProbe : RouteTimes.Probe;
         if (now - _probedAt < interval)
             return;
@@ -129,15 +118,14 @@ internal sealed class Route
         ProbeQuiet([.. _host.Candidates()], since: now - (interval / 2));
     }
 
-    private Link TakeClaimsAndResponses(object peer, Claims? claims, Letter[] letters)
+    private Link TakeClaimsAndResponses(object peer, Claims claims, Letter[] letters)
     {
         var now = Now;
         lock (_lock)
         {
             var link = LinkTo(peer);
-            if (claims is not null)
-                link.HeardAt = now;
-            var hasChanged = claims is { } stated && _owners.Note(link, stated);
+            link.HeardAt = now;
+            var hasChanged = _owners.Note(link, claims);
             foreach (var letter in letters)
             {
                 if (letter.Kind == LetterKind.Response)

@@ -1,6 +1,5 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Testing.Clusters;
 
 namespace Daybook.Testing.Tests.Clusters;
@@ -14,9 +13,6 @@ internal sealed class PlacedCluster
     public int Silos { get; init; } = 6;
 
     public int Partitions { get; init; } = 8;
-
-    /// <summary>The level at which the book begins; null for the newest.</summary>
-    public Version? Level { get; init; }
 
     public IReadOnlyList<SimulatedNode> Nodes => _cluster.Nodes;
 
@@ -84,14 +80,10 @@ internal sealed class PlacedCluster
 
     private sealed class Counted(ICoordinator records, PlacedCluster cluster) : ICoordinator
     {
-        public async ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default)
+        public ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default)
         {
             cluster.Reads += key == BookKeys.Assignment ? 1 : 0;
-            var record = await records.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-            if (record is not null || key != BookKeys.Naming || cluster.Level is not { } level)
-                return record;
-            var naming = NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(level));
-            return await records.CreateAsync(key, naming, cancellationToken).ConfigureAwait(false);
+            return records.ReadAsync(key, cancellationToken);
         }
 
         public ValueTask<CoordinationRecord> CreateAsync(

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Testing.Clusters;
 using Xunit.Abstractions;
@@ -88,27 +87,6 @@ public sealed class PlacementTests(ITestOutputHelper output)
         await cluster.MovesAsync(seconds: 75).ConfigureAwait(false);
         Assert.Equal(["node 0", "node 1"], (await cluster.StoredAsync().ConfigureAwait(false))!.Silos);
     });
-
-    [Fact]
-    public void Silos_hash_below_the_level_and_finalizing_moves_only_what_is_uneven() =>
-        new PlacedCluster { Partitions = 25, Level = BookLevels.V05 }.Run(async cluster =>
-        {
-            var hashed = PartitionPlaces.Of(25, [.. Enumerable.Range(0, 6).Select(node => $"node {node}")], new Dictionary<int, string>());
-            Assert.Equal(hashed.Select(node => cluster.Nodes[node]), Enumerable.Range(0, 25).Select(cluster.OwnerOf));
-            Assert.Equal((0, 0), (cluster.Reads, cluster.Writes));
-            Assert.All(cluster.Nodes, node => Assert.True(NodeStatus.Read(node.Placer!.Report()) is { Leads: null, Plan: 0 }));
-            var before = cluster.Nodes.Select(cluster.OwnedBy).ToList();
-
-            var finalizing = cluster.Nodes[2].Book!.Admin.FinalizeUpgradeAsync();
-            var moves = await cluster.MovesAsync(seconds: 20).ConfigureAwait(false);
-            await finalizing.ConfigureAwait(false);
-
-            output.WriteLine($"{moves} moves, from {string.Join(", ", before)}");
-            Assert.Equal([3, 4, 4, 4, 5, 5], cluster.Nodes.Select(cluster.OwnedBy).Order());
-            Assert.Equal(3, cluster.OwnedBy(cluster.OwnerOf(0)));
-            Assert.Equal(cluster.Nodes.Zip(before, (node, had) => Math.Max(0, cluster.OwnedBy(node) - had)).Sum(), moves);
-            Assert.Equal(1, cluster.Writes);
-        });
 
     private static async Task RestartAsync(PlacedCluster cluster, SimulatedNode node)
     {

@@ -32,19 +32,11 @@ internal sealed class AsOfFeature : BookFeature, IAsOfReads, IHasQueries
     private static async ValueTask<PastState> ReadOneAsync(
         IPartitionClient partitions, StreamId stream, AggregateModel model, AsOfPoint point, CancellationToken cancellationToken)
     {
-        try
-        {
-            var past = await partitions.QueryAsync(new AsOfRpc(partitions.Map.Of(stream), stream, model, point), cancellationToken)
-                .ConfigureAwait(false);
-            if (past.State is not ForeignState sent)
-                return past;
-            var folds = (partitions as RemotePartitions ?? ((RoutedPartitions)partitions).Remote).Folds;
-            return past with { State = await folds.ReadAsync(stream, model, past.Version, sent, cancellationToken).ConfigureAwait(false) };
-        }
-        catch (DaybookException e) when (RpcRequest.IsUnknown(RpcKind.AsOf, e))
-        {
-            throw new DaybookException(ErrorCode.Unavailable, $"The owner of '{stream}' runs Daybook 0.2.0, which cannot read a state as " +
-                "of a time. Try again when all processes are upgraded.", e);
-        }
+        var past = await partitions.QueryAsync(new AsOfRpc(partitions.Map.Of(stream), stream, model, point), cancellationToken)
+            .ConfigureAwait(false);
+        if (past.State is not ForeignState sent)
+            return past;
+        var folds = (partitions as RemotePartitions ?? ((RoutedPartitions)partitions).Remote).Folds;
+        return past with { State = await folds.ReadAsync(stream, model, past.Version, sent, cancellationToken).ConfigureAwait(false) };
     }
 }

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Core.Modeling;
 using Daybook.Core.Partition;
@@ -36,7 +35,6 @@ internal sealed class DeletionClient(BookClient client, TenantScope scope)
     /// <summary>The dry run. It fails if an aggregate does not exist.</summary>
     public async ValueTask<DeletionReport> SurveyAsync(DeletionPlan plan, CancellationToken cancellationToken)
     {
-        await RequireLevelAsync(cancellationToken).ConfigureAwait(false);
         var found = new Dictionary<TraceKey, long>();
         await AskAllAsync(searches: false).ConfigureAwait(false);
         if (Array.Find(plan.Streams, IsUnknown) is { } unknown)
@@ -66,20 +64,6 @@ internal sealed class DeletionClient(BookClient client, TenantScope scope)
         if (client.Models.Now.AggregateOf(stream)?.StateType == typeof(UniqueValue))
             throw Bad($"The stream '{stream}' is the claim of a unique value. Name the aggregate that has the value.");
         return (scope.IsNone ? stream : scope.Qualify(stream)).Value;
-    }
-
-    /// <summary>An owner of an earlier release reports the unknown request like damaged data, so this one reads none.</summary>
-    private async ValueTask RequireLevelAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await AskAsync(new DeletionSurveyQuery(default, [], searches: false), cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (RpcRequest.IsUnknown(DeletionSurveyQuery.Number, e))
-        {
-            throw Bad($"{DeletionSurveyQuery.Action} needs level {BookLevels.V06}, but a process of this book runs an earlier release. " +
-                $"Upgrade all processes, and run 'daybook upgrade finalize'. It responded: {e.Message}");
-        }
     }
 
     private async Task<Dictionary<TraceKey, long>> AskAsync(DeletionSurveyQuery query, CancellationToken cancellationToken) =>

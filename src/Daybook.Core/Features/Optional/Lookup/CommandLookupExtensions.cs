@@ -19,7 +19,7 @@ public static class CommandLookupExtensions
     /// <returns>Null if the command was never recorded, or is older than <see cref="DaybookOptions.CommandRetention"/> and forgotten.
     /// </returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.CommandIdReused"/>: several commands have the id; pass the aggregate.
-    /// <see cref="ErrorCode.NewerFormat"/>: a partition's owner runs a release before 0.3.0.</exception>
+    /// </exception>
     public static async ValueTask<CommandRecord?> FindCommandAsync(
         this IDaybook book, CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default)
     {
@@ -42,8 +42,7 @@ public static class CommandLookupExtensions
     /// <param name="limit">The most commands to return, from 1 to 10,000.</param>
     /// <param name="until">Leaves out commands after this time; null for none.</param>
     /// <param name="cancellationToken">Stops the search.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the aggregate or the limit is invalid.
-    /// <see cref="ErrorCode.NewerFormat"/>: a partition's owner runs a release before 0.3.0.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the aggregate or the limit is invalid.</exception>
     public static async ValueTask<RejectionList> RejectionsOfAsync(this IDaybook book, StreamId stream,
         int limit = CommandFinder.DefaultLimit, DateTimeOffset? until = null, CancellationToken cancellationToken = default)
     {

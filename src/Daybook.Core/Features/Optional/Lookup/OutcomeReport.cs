@@ -59,8 +59,7 @@ internal sealed record OutcomeReport(
     /// <summary>The <see cref="Events"/> as lines of text.</summary>
     public IEnumerable<string> DescribeEvents() => (Events ?? []).Select(each => each.Describe());
 
-    /// <summary>The outcome alone is still found if an owner runs an earlier release, and the book decides what an ambiguous id
-    /// means.</summary>
+    /// <summary>The book decides what an ambiguous id means.</summary>
     public static async Task<OutcomeReport> FindAsync(IBookSource book, CommandId id, CancellationToken cancellationToken)
     {
         var finder = await CommandFinder.OfAsync(book, cancellationToken).ConfigureAwait(false);
@@ -69,7 +68,7 @@ internal sealed record OutcomeReport(
             var found = await finder.FindAsync(id, null, cancellationToken).ConfigureAwait(false);
             return found is null ? Of(id, null) : Of(found, finder);
         }
-        catch (DaybookException e) when (e.Code is ErrorCode.NewerFormat or ErrorCode.CommandIdReused)
+        catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
         {
             return Of(id, await book.OutcomeOfAsync(id, cancellationToken).ConfigureAwait(false));
         }

@@ -56,7 +56,7 @@ internal sealed class OutboxSealing(OutboxSite site)
         }
         catch (DaybookException)
         {
-            return null; // silos before 0.5.0 do not know the request
+            return null; // the next command asks again
         }
     }
 }

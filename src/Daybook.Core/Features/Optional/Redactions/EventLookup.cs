@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using Daybook.Core.Common;
-using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
@@ -41,32 +39,4 @@ internal static class EventLookup
             }
         }
     }
-}
-
-/// <summary>Finds the partition that has the outcome of an event's command. Only 0.3.0 asks, when it plans a redaction.</summary>
-/// <param name="position">The position of the event.</param>
-internal sealed class OutcomePartitionQuery(Position position) : RpcRequest<PartitionId>(Number, position.Partition)
-{
-    public const RpcKind Number = (RpcKind)102;
-
-    public override bool Writes => false;
-
-    public static OutcomePartitionQuery Read(ref RecordDecoder decoder) => new(SentOutcome.ReadPosition(ref decoder));
-
-    public override void Write(RecordEncoder encoder)
-    {
-        base.Write(encoder);
-        encoder.WriteVarint(position.Offset.Value);
-    }
-
-    public override async ValueTask<PartitionId> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
-    {
-        var entry = await owner.Router.OwnerOf(Partition).Journal.ReadAsync(position.Offset, position.Offset.Plus(1), cancellationToken)
-            .FirstAsync(cancellationToken).ConfigureAwait(false);
-        return entry.RecordAt(position.Offset) is { Step: TransactionStep.Committed } commit ? commit.Transaction.Coordinator : Partition;
-    }
-
-    public override PartitionId ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadCount());
-
-    protected override void WriteResponse(RecordEncoder encoder, PartitionId response) => encoder.WriteVarint(response.Value);
 }

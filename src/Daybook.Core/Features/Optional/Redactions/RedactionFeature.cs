@@ -10,7 +10,6 @@ internal sealed class RedactionFeature : BookFeature, IModelFeature
 {
     public override IEnumerable<RequestType> Requests =>
     [
-        new(OutcomePartitionQuery.Number, OutcomePartitionQuery.Read),
         new(SurveyQuery.Number, SurveyQuery.Read),
         new(KeptEventsQuery.Number, KeptEventsQuery.Read),
     ];

@@ -16,7 +16,7 @@ internal enum RunnerCommand : byte
     /// <summary>Only in a <see cref="BuildCall"/>.</summary>
     Status = 6,
 
-    /// <summary>For any projection, since 0.6.0.</summary>
+    /// <summary>For any projection.</summary>
     AcceptOrder = 7,
 }
 

@@ -3,7 +3,7 @@ using Daybook.Core.Log;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Asks where a journal's records up to a sequence number end. Only a book with level 0.5.0 has such numbers.</summary>
+/// <summary>Asks where a journal's records up to a sequence number end.</summary>
 internal sealed class BoundRpc(PartitionId partition, SequenceNumber wanted) : RpcRequest<SequenceBound>(RpcKind.Bound, partition)
 {
     public override bool Writes => false;

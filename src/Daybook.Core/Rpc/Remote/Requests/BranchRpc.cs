@@ -11,7 +11,7 @@ namespace Daybook.Core.Rpc;
 internal sealed record BranchCall(string Reaction, TransactionId Transaction, SequenceNumber Decided, int BelowRank);
 
 /// <summary>Asks a participant to deliver a transaction's events to a reaction that runs by command. The response is the rank of its next
-/// event, or null if all are handled and that is stored. It can be repeated, and is sent from level 0.6.0 on.</summary>
+/// event, or null if all are handled and that is stored. It can be repeated.</summary>
 internal sealed class BranchRpc(PartitionId participant, BranchCall call) : RpcRequest<int?>(RpcKind.Branch, participant)
 {
     public override bool Writes => false;

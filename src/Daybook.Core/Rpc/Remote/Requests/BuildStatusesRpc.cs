@@ -4,7 +4,7 @@ using Daybook.Projections;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Asks the owner of a lead partition for the statuses of a build on several partitions, from level 0.6.0 on. The response is
+/// <summary>Asks the owner of a lead partition for the statuses of a build on several partitions. The response is
 /// empty if that process does not run the build.</summary>
 internal sealed class BuildStatusesRpc(PartitionId lead, ProjectionId projection, int build, IReadOnlyList<PartitionId> partitions)
     : RpcRequest<List<ProjectionStatus>>(RpcKind.BuildStatuses, lead)

@@ -6,7 +6,7 @@ namespace Daybook.Core.Rpc;
 /// <summary>What a partition asks of the runner of a build that follows the book's order.</summary>
 internal sealed record BuildCall(ProjectionId Projection, int Build, RunnerCommand Command, Position Position)
 {
-    /// <summary>As a version or a build: the one that the lead's readers see. Release 0.5.0 responds that it has no such build.</summary>
+    /// <summary>As a version or a build: the one that the lead's readers see.</summary>
     public const int Current = 0;
 
     /// <summary>Whether it waits for the whole command at the position. A build that does not run by command responds null.</summary>

@@ -5,7 +5,7 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>
 /// A <see cref="BoundRpc"/> whose response also has the present bounds of the process's other partitions. It does not wait for those, so
-/// they may be below the number. Only from level 0.6.0 on.
+/// they may be below the number.
 /// </summary>
 internal sealed class OwnerBoundsRpc(PartitionId partition, SequenceNumber wanted)
     : RpcRequest<Dictionary<PartitionId, SequenceBound>>(RpcKind.OwnerBounds, partition)

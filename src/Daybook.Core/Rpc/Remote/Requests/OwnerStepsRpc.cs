@@ -11,7 +11,7 @@ internal readonly record struct OwnedSteps(JournalOffset Head, StepBatch? Batch)
 
 /// <summary>
 /// Asks a process for the next records of several partitions. The response comes when one of them has a record or is not owned there, or
-/// when the poll ends. It lists all partitions that the process owns. Only from level 0.6.0 on.
+/// when the poll ends. It lists all partitions that the process owns.
 /// </summary>
 /// <param name="partition">Any partition of the process.</param>
 /// <param name="wanted">The first record that is wanted of each partition.</param>

@@ -4,7 +4,7 @@ using Daybook.Core.Partition;
 namespace Daybook.Core.Rpc;
 
 /// <summary>The kinds of requests; the numbers cross the network. 14 to 16, and 64 and above, belong to <see cref="OwnerQueries"/>.
-/// </summary>
+/// Never reuse a number. 102 is retired.</summary>
 internal enum RpcKind : byte
 {
     Write = 1,
@@ -75,10 +75,6 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
 
     /// <summary>Whether the request is sent on to the next owner when the partition leaves this process while it runs.</summary>
     public virtual bool FollowsOwner => true;
-
-    /// <summary>Whether an error is an earlier release's response to a kind that it does not know. Only its text tells that.</summary>
-    public static bool IsUnknown(RpcKind kind, DaybookException error) =>
-        error.Code == ErrorCode.Corrupted && error.Message.Contains($"its kind is {(byte)kind}.", StringComparison.Ordinal);
 
     /// <summary>Describes the application's types that the request carries; null if it has none.</summary>
     public virtual IntroductionRpc? Introduction() => null;

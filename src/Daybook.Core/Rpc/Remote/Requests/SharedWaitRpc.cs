@@ -5,7 +5,7 @@ using Daybook.Projections;
 namespace Daybook.Core.Rpc;
 
 /// <summary>
-/// Waits at the owner of a lead partition until readers see at least one of several commands, from level 0.6.0 on. The response says for
+/// Waits at the owner of a lead partition until readers see at least one of several commands. The response says for
 /// each command whether they see it. It is empty if that process does not run the projection by command, or the wait has failed.
 /// </summary>
 internal sealed class SharedWaitRpc(PartitionId lead, ProjectionId projection, IReadOnlyList<Position> outcomes)

@@ -6,7 +6,7 @@ namespace Daybook.Core.Rpc;
 /// <summary>Some streams of a partition.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="prefix">What their names begin with.</param>
-/// <param name="from">The default, or what the page before has named. A name comes last, and only from level 0.3.0 on.</param>
+/// <param name="from">The default, or what the page before has named. A name comes last.</param>
 internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCursor from)
     : RpcRequest<StreamPage>(RpcKind.Streams, partition)
 {

@@ -11,18 +11,13 @@ internal sealed class BookSurvey(RedactionPlan plan, IPartitionClient partitions
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
 
     private readonly Findings _findings = new();
-    private readonly List<PartitionId> _skipped = [];
 
     /// <summary>The changes that are not in the plan's streams, as sentences.</summary>
     public IEnumerable<string> Changes =>
         _findings.All.Where(each => each.IsChanged && !plan.Streams.Contains(each.Where)).Select(Describe);
 
     /// <summary>The places that keep an old value, as sentences.</summary>
-    public IEnumerable<string> Remains => Describe(Treatment.Remains).Concat(_skipped.Count == 0 ? [] :
-    [
-        $"Partition {string.Join(", ", _skipped)} was not searched, and its release leaves old values in timers and encrypted outcomes. " +
-        "Finish the rolling upgrade before you redact.",
-    ]);
+    public IEnumerable<string> Remains => Describe(Treatment.Remains);
 
     /// <summary>The places that change only if the operator asks, as sentences.</summary>
     public IEnumerable<string> Doubtful => Describe(Treatment.Doubtful);
@@ -37,31 +32,15 @@ internal sealed class BookSurvey(RedactionPlan plan, IPartitionClient partitions
         var json = plan.ToJson();
         foreach (var some in partitions.Map.All.Chunk(AtOnce))
         {
-            var found = await Task.WhenAll(some.Select(each => SearchAsync(new SurveyQuery(each, json), cancellationToken)))
+            var found = await Task.WhenAll(some.Select(each => AskAsync(new SurveyQuery(each, json), cancellationToken)))
                 .ConfigureAwait(false);
-            _findings.Add(found.SelectMany(each => each ?? []));
-            _skipped.AddRange(some.Where((_, i) => found[i] is null));
+            _findings.Add(found.SelectMany(each => each));
         }
     }
 
     private IEnumerable<string> Describe(Treatment treatment) => _findings.All.Where(each => each.Treatment == treatment).Select(Describe);
 
     private string Describe(Finding finding) => plan.Old.Hide(FindingTexts.Of(finding));
-
-    /// <returns>Null if the owner runs 0.3.0, which reports an unknown request with the same code as damaged data. Neither the book's
-    /// level nor its list of processes says which release owns a partition.</returns>
-    private async Task<List<Finding>?> SearchAsync(SurveyQuery query, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await AskAsync(SurveyQuery.Empty(query.Partition), cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat)
-        {
-            return null;
-        }
-        return await AskAsync(query, cancellationToken).ConfigureAwait(false);
-    }
 
     /// <summary>Another removal may restart the partition meanwhile.</summary>
     private async Task<List<Finding>> AskAsync(SurveyQuery query, CancellationToken cancellationToken)

@@ -41,17 +41,10 @@ internal sealed class StreamCopies(IReadOnlyList<FieldChoice> chosen)
     private async ValueTask ReadKeptAsync(IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken)
     {
         var kept = new List<RecordedEvent>();
-        try
+        foreach (var command in chosen.Select(each => each.Event.Metadata).DistinctBy(metadata => metadata.CommandId))
         {
-            foreach (var command in chosen.Select(each => each.Event.Metadata).DistinctBy(metadata => metadata.CommandId))
-            {
-                var query = new KeptEventsQuery(partitions.Map.Of(stream), stream, command.CommandId, command.Time.UtcTicks);
-                kept.AddRange(await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false));
-            }
-        }
-        catch (DaybookException e) when (RpcRequest.IsUnknown(KeptEventsQuery.Number, e))
-        {
-            // An owner of an earlier release has no deleted aggregates.
+            var query = new KeptEventsQuery(partitions.Map.Of(stream), stream, command.CommandId, command.Time.UtcTicks);
+            kept.AddRange(await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false));
         }
         foreach (var recorded in kept.DistinctBy(each => each.Version).OrderByDescending(each => each.Version.Value))
             Add(recorded);

@@ -5,7 +5,7 @@ namespace Daybook.Core.Features;
 
 /// <summary>Has the owner of a partition run a <see cref="PartitionSurvey"/>.</summary>
 /// <param name="partition">The partition.</param>
-/// <param name="plan">The <see cref="RedactionPlan.ToJson"/>; empty to search nothing.</param>
+/// <param name="plan">The <see cref="RedactionPlan.ToJson"/>; empty in the probe that 0.6.0 sends before each survey.</param>
 internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcRequest<List<Finding>>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)103;
@@ -13,9 +13,6 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
     public override bool Writes => false;
 
     public override bool MayBeSlow => true;
-
-    /// <summary>A survey that reads no data, so that only an owner that does not know the request reports it as damaged.</summary>
-    public static SurveyQuery Empty(PartitionId partition) => new(partition, "");
 
     public static SurveyQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
 
