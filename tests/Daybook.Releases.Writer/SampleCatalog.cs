@@ -61,9 +61,11 @@ internal static class SampleCatalog
         ["several-subjects"] = (folder, _) => new Outcomes.SeveralSubjectsSample(folder),
         ["shared-ids"] = (folder, _) => new Outcomes.SharedIdsSample(folder),
         ["timer-keys"] = (folder, _) => new TimerKeys.TimerKeysSample(folder),
+        ["rules"] = (folder, _) => new Rules.RulesSample(folder),
 #endif
 #if !BEFORE_0_5_0
         ["order"] = (folder, _) => new Ordering.OrderSample(folder),
+        ["lost-comparer"] = (folder, _) => new Comparers.LostComparerSample(folder),
 #endif
 #if !BEFORE_0_6_0
         ["deletions"] = (folder, _) => new Deletions.DeletionsSample(folder),
@@ -72,8 +74,13 @@ internal static class SampleCatalog
 
     public static IEnumerable<string> Names => s_all.Keys;
 
-    /// <summary>After 0.4.0, a command id cannot take effect twice.</summary>
-    public static bool CanWrite(string name) => name != "shared-ids" || typeof(Book).Assembly.GetName().Version < new Version(0, 5);
+    /// <summary>After 0.4.0, a command id cannot take effect twice. After 0.5.0, a state keeps its comparers.</summary>
+    public static bool CanWrite(string name) => typeof(Book).Assembly.GetName().Version < name switch
+    {
+        "shared-ids" => new Version(0, 5),
+        "lost-comparer" => new Version(0, 6),
+        _ => new Version(int.MaxValue, 0),
+    };
 
     /// <param name="name">One of <see cref="Names"/>.</param>
     /// <param name="folder">Where its files are, or go.</param>
