@@ -54,8 +54,15 @@ internal sealed class Conventions
 
     /// <summary>Whether a method takes a command and a state, and returns events instead of a decision.</summary>
     public static bool ReturnsEvents(IMethodSymbol method) =>
-        method is { Name: "Handle", IsStatic: true, DeclaredAccessibility: Accessibility.Public, Arity: 0, Parameters.Length: > 1 }
-        && method.ReturnType.Name != "Decision" && AreEvents(method.ReturnType) && !EventSymbols.IsEvent(method.Parameters[0].Type)
+        method is { Name: "Handle", IsStatic: true, DeclaredAccessibility: Accessibility.Public } && AreEvents(method.ReturnType)
+        && MeansEvents(method);
+
+    /// <summary>The same for a method that may be asynchronous, or not public and static.</summary>
+    public static bool MeansEvents(IMethodSymbol method) =>
+        method is { Name: "Handle" or "HandleAsync", Arity: 0, Parameters.Length: > 1, ReturnType.Name: not "Decision" }
+        && AreEvents(method.ReturnType is INamedTypeSymbol { Name: "Task" or "ValueTask", TypeArguments: [var awaited] } ? awaited
+            : method.ReturnType)
+        && !EventSymbols.IsEvent(method.Parameters[0].Type)
         && method.Parameters.Skip(1).Select(each => each.Type is INamedTypeSymbol { TypeArguments: [_, var state] } ? state : each.Type)
             .OfType<INamedTypeSymbol>().Any(type => new FoldSymbols(type).IsState);
 
@@ -97,8 +104,10 @@ internal sealed class Conventions
 
     /// <summary>Whether a method folds events into a state.</summary>
     public bool IsFold(IMethodSymbol method) => (HasFormOfFold(method) && IsState(method.ContainingType))
-        || (method.Name is "Apply" or ".ctor" && (_handled.Value.Contains(method.ContainingType) || method.ContainingType.Has(Category))
+        || (method.Name is "Apply" or "Create" or ".ctor" && method.Parameters.Length > 0
             && new FoldSymbols(method.ContainingType) is var folds
+            && (_handled.Value.Contains(method.ContainingType) || method.ContainingType.Has(Category)
+                || (folds.IsState && folds.Creates.Length > 0 && folds.Applies.Length > 0))
             && folds.Creates.Concat(folds.Applies).Contains(method, SymbolEqualityComparer.Default));
 
     /// <summary>Whether handlers ask for a type, or it folds an event with a stable name.</summary>

@@ -72,6 +72,13 @@ internal sealed class Code
     /// <summary>What the analyzers report, each as <c>DAYBOOK001: DateTime.Now</c>: the id and the code that it marks.</summary>
     public async Task<string[]> FindingsAsync() => [.. (await DiagnosticsAsync()).Select(found => $"{found.Id}: {TextOf(found)}")];
 
+    /// <summary>The findings that fail the build.</summary>
+    public async Task<string[]> ErrorsAsync() =>
+    [
+        .. (await DiagnosticsAsync()).Where(found => found.Severity == DiagnosticSeverity.Error)
+            .Select(found => $"{found.Id}: {TextOf(found)}"),
+    ];
+
     /// <summary>The messages of a rule.</summary>
     public async Task<string[]> MessagesAsync(string id) =>
         [.. (await DiagnosticsAsync()).Where(found => found.Id == id).Select(found => found.GetMessage())];

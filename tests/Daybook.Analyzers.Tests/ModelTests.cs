@@ -39,11 +39,12 @@ public sealed class ModelTests
     }
 
     [Theory, InlineData("", 0), InlineData("[DaybookHandler]", 1)]
-    public async Task Method_that_returns_events_is_a_helper_unless_it_is_marked(string mark, int errors)
+    public async Task Called_method_that_returns_events_is_a_helper_unless_it_is_marked(string mark, int errors)
     {
         var messages = await Code.Of(With($$"""
             public sealed record Step(int Count);
             {{mark}} public static class Steps { public static object[] Handle(Step withoutKey, Account account) => []; }
+            public static class Caller { public static object[] Use(Account account) => Steps.Handle(new Step(1), account); }
             """)).MessagesAsync("DAYBOOK010");
 
         Assert.Equal(errors, messages.Length);
@@ -126,12 +127,23 @@ public sealed class ModelTests
     [InlineData("[EventType(\"e.v1\")] public sealed record E(Stack<int> Amounts);", "may not round-trip")]
     [InlineData("public abstract record Shape; [EventType(\"e.v1\")] public sealed record E(Shape Shape);", "[JsonDerivedType]")]
     [InlineData("[EventType(\"e.v1\")] public sealed record E([PersonalData] string? Name);", "AddHandlersFrom<T>")]
+    [InlineData("[EventType(\"other.v1\")] public sealed record Other; public sealed record Find(string Lost); " +
+        "public sealed record Lost { public static Lost Create(Opened e) => new(); public Lost Aply(Other e) => this; } " +
+        "public static class H { public static Decision Handle(Find c, Lost lost) => Decision.Nothing; }", "name it Apply")]
+    [InlineData("public static class H { public static Decision Handle(Open c, Account account) => Decision.Nothing; " +
+        "static Decision Validate(Open c) => Decision.Nothing; }", "does not check the command")]
+    [InlineData("public static class H { public static Decision Handle(Open c, Account account) => Decision.Nothing; " +
+        "static Decision Handle(string c, Account account) => Decision.Nothing; }", "its command has no handler")]
+    [InlineData(Handler + "[DaybookHandler] public static class H { public static Opened? Handle(Open c, Account a) => null; }",
+        "takes the same command")]
+    [InlineData("public sealed record Find(System.Uri Account); " +
+        "public static class H { public static Decision Handle(Find c, Account account) => Decision.Nothing; }", "TrustedKey")]
     public async Task What_cannot_be_registered_is_an_error_with_its_reason(string types, string reason) =>
         Assert.Contains(await Code.Of(With(types)).MessagesAsync("DAYBOOK010"),
             message => message.Contains(reason, StringComparison.Ordinal));
 
     [Fact]
-    public async Task Keys_without_a_proof_and_helpers_are_registered()
+    public async Task Trusted_keys_and_helpers_are_registered()
     {
         var code = Code.Of(With("""
             public readonly record struct Seat(int Row, int Number) : System.IFormattable
@@ -154,7 +166,10 @@ public sealed class ModelTests
                 public static Decision Handle(Find c, Hall seat, Hall sku, Hall link) => Handle(1);
                 private static Decision Handle(int times) => Decision.Nothing;
             }
-            """, "Find"));
+            """, "Find").Replace("namespace Acme.Bank;", """
+            [assembly: TrustedKey(typeof(Acme.Bank.Seat)), TrustedKey(typeof(Acme.Bank.Sku)), TrustedKey(typeof(Uri))]
+            namespace Acme.Bank;
+            """, StringComparison.Ordinal));
         var compilation = await code.CompilationAsync();
         CSharpGeneratorDriver.Create([new ModelGenerator().AsSourceGenerator()], null,
             (CSharpParseOptions)compilation.SyntaxTrees.First().Options)

@@ -54,6 +54,34 @@ public sealed class PurityTests
         Assert.Null(await code.FixedAsync());
     }
 
+    [Theory]
+    [InlineData("public void Apply(Noted e) => Text = $\"{DateTime.UtcNow}\";", "DAYBOOK001: DateTime.UtcNow")]
+    [InlineData("public void Apply(Noted e, EventContext context) => Text = $\"{Guid.NewGuid()}\";", "DAYBOOK002: Guid.NewGuid()")]
+    [InlineData("public void Apply(Noted e) => Text = Environment.MachineName;", "DAYBOOK003: Environment.MachineName")]
+    [InlineData("static readonly Note s_last = new(); public void Apply(Noted e) => s_last.Text = Text;", "DAYBOOK004: s_last")]
+    [InlineData("public void Apply(Noted e) => Text = Next(); static string Next() => $\"{Guid.NewGuid()}\";", "DAYBOOK005: Guid.NewGuid()")]
+    [InlineData("public Guid Token { get; } = Guid.NewGuid(); public void Apply(Noted e) { }", "DAYBOOK005: Guid.NewGuid()")]
+    [InlineData("public Guid Id { get; set; } = Guid.NewGuid(); public void Apply(Noted e) { }", null)]
+    [InlineData("public DateTime At { get; set; } = DateTime.UtcNow; public void Apply(Noted e) => At = e.At;", null)]
+    [InlineData("public void Apply(Noted e) => Console.WriteLine((DateTimeOffset)e.At);", null)]
+    public async Task Impure_fold_fails_the_build_unless_it_may_be_harmless(string members, string? error) => Assert.Equal(
+        error is null ? [] : [error],
+        await Code.Of($$"""
+            using System;
+            using Daybook;
+            [EventType("noted")] public sealed record Noted(DateTime At);
+            public sealed class Note
+            {
+                public string Text { get; set; } = "";
+                public static Note Create(Noted e) => new();
+                {{members}}
+            }
+            """).ErrorsAsync());
+
+    [Fact]
+    public async Task Impure_handler_does_not_fail_the_build() =>
+        Assert.Empty(await Code.Of(Handler("new Opened(Guid.NewGuid(), c.At)")).ErrorsAsync());
+
     [Fact]
     public async Task Other_code_may_read_the_clock() => Assert.Empty(await Code.Of(Code.Accounts + """
         public sealed class Clock

@@ -7,11 +7,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Hosting.Tests;
 
-/// <summary>Behaviours, preparations and reactions that need scoped services, in a host that checks scopes.</summary>
+/// <summary>Behaviours, preparations and reactions that need scoped services.</summary>
 public sealed class ScopedClassTests
 {
     [Fact]
-    public async Task Scoped_classes_get_a_new_scope_for_each_command_and_event()
+    public async Task Scoped_classes_get_one_scope_for_each_command_and_event()
     {
         var builder = Builder(book => book
             .AddBehavior<Audit>(ServiceLifetime.Scoped).AddPreparation<Weigh>(ServiceLifetime.Scoped)
@@ -28,23 +28,33 @@ public sealed class ScopedClassTests
         }
         foreach (var name in new[] { nameof(Audit), nameof(Weigh), nameof(Report) })
             Assert.Equal(2, uses.Where(use => use.By == name).Select(use => use.Unit).Distinct().Count());
+        Assert.Equal(2, uses.Where(use => use.By != nameof(Report)).Select(use => use.Unit).Distinct().Count());
         await Wait.UntilAsync(() => uses.All(use => use.Unit.IsDisposed), "all scopes had ended");
         await host.StopAsync();
     }
 
-    [Fact]
-    public async Task Singleton_that_needs_a_scoped_service_keeps_the_host_from_starting()
+    [Theory, InlineData("Development"), InlineData("Production")]
+    public async Task Singletons_that_need_a_scoped_service_keep_the_host_from_starting(string environment)
     {
-        using var host = Builder(book => book.AddBehavior<Audit>().AddPreparation<Weigh>(ServiceLifetime.Scoped)).Build();
+        using var host = Builder(book => book.AddBehavior<Audit>().AddBehavior<Lookup>().AddPreparation<Weigh>(), environment).Build();
         var refused = await Assert.ThrowsAsync<DaybookException>(() => host.StartAsync());
-        Assert.Contains("Audit cannot be created", refused.Message, StringComparison.Ordinal);
+        Assert.All([nameof(Audit), nameof(Lookup), nameof(Weigh)],
+            name => Assert.Contains($"{name} cannot be created: it is a singleton", refused.Message, StringComparison.Ordinal));
     }
 
-    private static HostApplicationBuilder Builder(Action<DaybookBuilder> add)
+    [Fact]
+    public async Task Singleton_reaction_that_needs_a_scoped_service_keeps_the_host_from_starting()
     {
-        var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { EnvironmentName = Environments.Development });
+        using var host = Builder(book => book.AddPreparation<Weigh>(ServiceLifetime.Scoped).AddReaction<Report>(), "Production").Build();
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => host.StartAsync());
+        Assert.Contains("Report cannot be created: it is a singleton", refused.Message, StringComparison.Ordinal);
+    }
+
+    private static HostApplicationBuilder Builder(Action<DaybookBuilder> add, string environment = "Development")
+    {
+        var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { EnvironmentName = environment });
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton<Uses>().AddScoped<Unit>();
+        builder.Services.AddSingleton<Uses>().AddScoped<Unit>().AddTransient<Repository>();
         builder.AddDaybook(book => add(book.UseMemory().AddHandlers(typeof(FillHandlers))));
         return builder;
     }
@@ -65,6 +75,15 @@ public sealed class ScopedClassTests
         public volatile bool IsDisposed;
 
         public void Dispose() => IsDisposed = true;
+    }
+
+    private sealed record Repository(Unit Unit);
+
+    [Authorizes(false)]
+    private sealed class Lookup(Repository repository) : ICommandBehavior
+    {
+        public ValueTask<Outcome> HandleAsync(object command, CommandId id, CommandOptions options, NextBehavior next,
+            CancellationToken cancellationToken) => repository.Unit.IsDisposed ? default : next(options);
     }
 
     [Authorizes(false)]

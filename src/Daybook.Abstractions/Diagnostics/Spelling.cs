@@ -1,6 +1,7 @@
 namespace Daybook.Diagnostics;
 
-/// <summary>Compares an unknown name with known ones, to report a mistake. It never selects anything.</summary>
+/// <summary>Compares an unknown name with known ones, to report a mistake. It never selects anything. The analyzers compile this
+/// file too.</summary>
 internal static class Spelling
 {
     private const int MostListed = 20, ShortestSimilar = 4;
@@ -11,8 +12,11 @@ internal static class Spelling
     /// <summary>Whether they also differ in at most two adjacent letters.</summary>
     public static bool AreSimilar(string one, string other)
     {
-        ReadOnlySpan<char> left = Letters(one), right = Letters(other);
-        var (start, shortest, end) = (left.CommonPrefixLength(right), Math.Min(left.Length, right.Length), 0);
+        var left = Letters(one);
+        var right = Letters(other);
+        var shortest = Math.Min(left.Length, right.Length);
+        var start = left.Zip(right, (a, b) => a == b).TakeWhile(isSame => isSame).Count();
+        var end = 0;
         while (start + end < shortest && left[^(end + 1)] == right[^(end + 1)])
             end++;
         return Math.Max(left.Length, right.Length) - start - end <= (shortest < ShortestSimilar ? 0 : 2);

@@ -19,8 +19,8 @@ public sealed class EventTypeAttribute(string name) : Attribute
     /// should handle it.
     /// </summary>
     /// <remarks>
-    /// If true, the book logs a warning when no state handles the event. A command then also fails if it emits the event for an existing
-    /// aggregate that has only a <c>Create</c> for it, or for a new one that has only an <c>Apply</c>.
+    /// If true, the book does not open unless a state handles the event. A command then also fails if it emits the event for an
+    /// aggregate that has no method for it: no <c>Create</c> if the aggregate is new, and no <c>Apply</c> if it exists.
     /// </remarks>
     public bool ChangesState { get; init; } = true;
 }

@@ -49,8 +49,7 @@ internal sealed class EventWriter(Findings findings, StoredTypes stored, KeyWrit
         if (Symbols.PropertiesOf(type).FirstOrDefault(each => Symbols.DirectMarksOf(each, PersonalMark).Any()) is { } personal)
             findings.Refuse(personal, Cure);
         else if (Symbols.SitesOf(type).Any(site => site.Has(PersonalMark)))
-            findings.Warn(type, $"[PersonalData] in '{Symbols.NameOf(type)}' has no effect in a trimmed program: {Cure}.",
-                unlessReflected: true);
+            findings.Write($"model.HasPersonalData<{Symbols.CodeOf(type)}>();");
     }
 
     private IEnumerable<string?> TagsOf(INamedTypeSymbol type)
@@ -60,13 +59,13 @@ internal sealed class EventWriter(Findings findings, StoredTypes stored, KeyWrit
             foreach (var mark in Symbols.MarksOf(type, property, TagMark))
             {
                 yield return Symbols.DirectMarksOf(property, TagMark).Contains(mark) ? TagOn(type, property, mark)
-                    : findings.Leniently(property, "Tag", () => $"{TagOn(type, property, mark)}.Indirect()");
+                    : $"{TagOn(type, property, mark)}.Indirect()";
             }
         }
         foreach (var mark in type.Marks(TagMark))
             yield return TagOn(type, mark);
         foreach (var mark in Symbols.Inherited(type).Skip(1).SelectMany(each => each.Marks(TagMark)))
-            yield return findings.Leniently(type, "Tag", () => $"{TagOn(type, mark)}.Indirect()");
+            yield return TagOn(type, mark) is { } tag ? $"{tag}.Indirect()" : null;
     }
 
     private string TagOn(INamedTypeSymbol type, IPropertySymbol property, AttributeData mark)

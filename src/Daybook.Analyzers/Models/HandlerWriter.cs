@@ -18,7 +18,7 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
     {
         var all = types.SelectMany(type => type.GetMembers().OfType<IMethodSymbol>()).ToArray();
         var named = Array.FindAll(all, LooksLikeHandler);
-        var direct = all.Where(method => Conventions.ReturnsEvents(method) && !named.Any(other =>
+        var direct = all.Where(method => Conventions.ReturnsEvents(method) && Conventions.IsIntended(method) && !named.Any(other =>
             SymbolEqualityComparer.Default.Equals(other.Parameters.FirstOrDefault()?.Type, method.Parameters[0].Type)));
         return named.Where(method => method.DeclaredAccessibility == Accessibility.Public || !named.Any(other =>
             other.DeclaredAccessibility == Accessibility.Public
@@ -26,18 +26,12 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
             .Concat(direct).Concat(all.Where(Conventions.IsQuery));
     }
 
-    private static bool LooksLikeHandler(IMethodSymbol method) => method.Name is "Handle" or "HandleAsync"
+    public static bool LooksLikeHandler(IMethodSymbol method) => method.Name is "Handle" or "HandleAsync"
         && (IsDecision(method.ReturnType) || (method.ReturnType is INamedTypeSymbol { TypeArguments: [var only] } && IsDecision(only)));
 
     /// <summary>Writes one handler.</summary>
     public void Add(IMethodSymbol method)
     {
-        if (Conventions.ReturnsEvents(method) && !Conventions.IsIntended(method))
-        {
-            findings.WarnAtStart($"The method {method.ContainingType.Name}.Handle for '{method.Parameters[0].Type.Name}' is skipped, " +
-                "because it may be a helper. If it is a handler, mark it, its class or its assembly with [DaybookHandler].");
-            return;
-        }
         if (WhyUnusable(method) is { } why)
         {
             findings.Refuse(method, why);
@@ -190,7 +184,8 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
     private static string DeclarationOf(IMethodSymbol method) =>
         $"{FullNameOf(method.ContainingType)}.{method.Name}({string.Join(", ", method.Parameters.Select(parameter => ShortNameOf(parameter.Type)))})";
 
-    private static string FullNameOf(INamedTypeSymbol type) => type.ContainingType is { } outer
+    /// <summary>The name that reflection gives a type.</summary>
+    public static string FullNameOf(INamedTypeSymbol type) => type.ContainingType is { } outer
         ? $"{FullNameOf(outer)}+{type.MetadataName}"
         : type.ContainingNamespace.IsGlobalNamespace ? type.MetadataName
             : $"{type.ContainingNamespace.ToDisplayString()}.{type.MetadataName}";

@@ -4,8 +4,8 @@ namespace Daybook.Analyzers.Models;
 
 /// <summary>Writes how a property names an aggregate, and the text of keys that the application has defined.</summary>
 /// <param name="findings">Receives the code and the refusals.</param>
-/// <param name="needsProof">Refuses keys whose text is not proved to distinguish their values, as tags and unique values do.</param>
-internal sealed class KeyWriter(Findings findings, bool needsProof)
+/// <param name="trusting">The assembly whose <c>[TrustedKey]</c> counts; null for tags and unique values, which always need a proof.</param>
+internal sealed class KeyWriter(Findings findings, IAssemblySymbol? trusting)
 {
     private const int MaxNesting = 8;
     private const string Cure = "use a string, a Guid, a number, an enum, a date or time, or a tuple or positional record of those";
@@ -36,8 +36,17 @@ internal sealed class KeyWriter(Findings findings, bool needsProof)
         return $"{Maker}.Of<{Symbols.CodeOf(owner)}, {Symbols.CodeOf(property.Type)}>(\"{property.Name}\", static x => x.@{property.Name})";
     }
 
-    private void Examine(ISymbol where, ITypeSymbol type, int depth = 0)
+    private void Examine(ISymbol where, ITypeSymbol type) => Examine(where, type, needsProof: !IsTrusted(type), depth: 0);
+
+    private bool IsTrusted(ITypeSymbol key) => trusting is not null
+        && new[] { trusting, key.ContainingAssembly }.OfType<IAssemblySymbol>().SelectMany(each => each.Marks("TrustedKeyAttribute"))
+            .Any(mark => SymbolEqualityComparer.Default.Equals(
+                (mark.ConstructorArguments[0].Value as ITypeSymbol)?.OriginalDefinition, key.OriginalDefinition));
+
+    private void Examine(ISymbol where, ITypeSymbol type, bool needsProof, int depth)
     {
+        var cure = trusting is null || !needsProof ? Cure
+            : $"{Cure}, or declare the property's type with [assembly: TrustedKey(typeof(…))] if its text distinguishes its values";
         if (PlainTypes.AreKeys(type))
             return;
         if (type.AllInterfaces.Any(i => i.Name == "IFormattable"))
@@ -48,24 +57,24 @@ internal sealed class KeyWriter(Findings findings, bool needsProof)
             else if (!needsProof && !type.IsAbstract)
                 findings.Write($"model.AddFormattableKey<{Symbols.CodeOf(type)}>();");
             else
-                findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not implement IParsable<TSelf>; {Cure}");
+                findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not implement IParsable<TSelf>; {cure}");
             return;
         }
         if (depth < MaxNesting && PartsOf(type) is { Length: > 1 } parts)
         {
             foreach (var (_, part) in parts)
-                Examine(where, Symbols.UnderlyingOf(part) ?? part, depth + 1);
+                Examine(where, Symbols.UnderlyingOf(part) ?? part, needsProof, depth + 1);
             var readers = string.Join(", ", parts.Select(part => $"static x => x.@{part.Name}"));
             var members = string.Join(", ", parts.Select(part => $"(\"{part.Name}\", typeof({Symbols.CodeOf(part.Type)}))"));
             findings.Write($"model.AddCompositeKeyWithMembers<{Symbols.CodeOf(type)}>(new[] {{ {members} }}, {readers});");
             return;
         }
-        if (depth == MaxNesting || OnlyProperty(type) is not { } only)
+        if (depth == MaxNesting || OnlyProperty(type, needsProof) is not { } only)
         {
-            findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not consist of plain values; {Cure}");
+            findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not consist of plain values; {cure}");
             return;
         }
-        Examine(where, Symbols.UnderlyingOf(only.Type) ?? only.Type, depth + 1);
+        Examine(where, Symbols.UnderlyingOf(only.Type) ?? only.Type, needsProof, depth + 1);
         findings.Write($"model.AddKey<{Symbols.CodeOf(type)}, {Symbols.CodeOf(only.Type)}>(\"{only.Name}\", static x => x.@{only.Name});");
     }
 
@@ -83,7 +92,7 @@ internal sealed class KeyWriter(Findings findings, bool needsProof)
     }
 
     /// <summary>The only public property of a type. As a proof, the type must have no other state and no Equals of its own.</summary>
-    private IPropertySymbol? OnlyProperty(ITypeSymbol type)
+    private static IPropertySymbol? OnlyProperty(ITypeSymbol type, bool needsProof)
     {
         if (type.IsAbstract || type.TypeKind is not (TypeKind.Class or TypeKind.Struct) || PlainTypes.IsOfFramework(type))
             return null;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Daybook.Analyzers.Marks;
+using Daybook.Core.Model;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers.Models;
@@ -20,13 +21,20 @@ internal static class ModelReader
         var findings = new Findings();
         var types = Symbols.In(compilation.Assembly.GlobalNamespace).Where(Symbols.IsVisible).ToArray();
         var stored = new StoredTypes(findings, compilation);
-        var keys = new KeyWriter(findings, needsProof: true);
+        var keys = new KeyWriter(findings, trusting: null);
         var events = new EventWriter(findings, stored, keys);
-        var states = new StateWriter(findings, stored, keys, events);
-        var handlers = new HandlerWriter(findings, new ContentWriter(findings), new KeyWriter(findings, needsProof: false), states, stored);
+        var uncalled = new UncalledMethods(compilation, cancellationToken);
+        var states = new StateWriter(findings, stored, keys, events, uncalled);
+        var commandKeys = new KeyWriter(findings, trusting: compilation.Assembly);
+        var handlers = new HandlerWriter(findings, new ContentWriter(findings), commandKeys, states, stored);
         foreach (var type in types.Where(EventSymbols.IsEvent))
             events.Add(type);
-        foreach (var handler in HandlerWriter.HandlersIn(types))
+        var registered = HandlerWriter.HandlersIn(types).ToArray();
+        foreach (var (method, why) in uncalled.NextTo(registered, types))
+            findings.Refuse(method, why);
+        foreach (var (type, isReaction) in uncalled.UnregisteredIn(types))
+            findings.Write($"model.Expect(\"{HandlerWriter.FullNameOf(type)}\", isReaction: {(isReaction ? "true" : "false")});");
+        foreach (var handler in registered)
         {
             cancellationToken.ThrowIfCancellationRequested();
             handlers.Add(handler);
@@ -36,7 +44,7 @@ internal static class ModelReader
         foreach (var type in types.Where(IsPreparation))
             findings.Write($"model.AddPreparation<{Symbols.CodeOf(type)}>();");
         CheckJson(model, findings, events.All.Concat(states.All).Concat(handlers.Written).Concat(types.SelectMany(DocumentsOf)));
-        WarnOfMarks(findings, compilation, handlers.Written);
+        ReportMarks(findings, compilation, handlers.Written);
         return findings;
     }
 
@@ -59,16 +67,18 @@ internal static class ModelReader
     }
 
     /// <summary>The book repeats what <see cref="MarkAnalyzer"/> reports.</summary>
-    private static void WarnOfMarks(Findings findings, Compilation compilation, IEnumerable<ITypeSymbol> values)
+    private static void ReportMarks(Findings findings, Compilation compilation, IEnumerable<ITypeSymbol> values)
     {
         if (Conventions.Of(compilation) is not { } conventions)
             return;
         var marks = new IneffectiveMarks(compilation, conventions);
-        foreach (var (_, warning) in Symbols.In(compilation.Assembly.GlobalNamespace).SelectMany(marks.In))
-            findings.WarnAtStart(warning);
+        foreach (var (mark, finding) in Symbols.In(compilation.Assembly.GlobalNamespace).SelectMany(marks.In))
+        {
+            var matters = MarkRules.Matters(mark.AttributeClass!.Name);
+            findings.ReportAtStart(matters ? $"{finding} {MarkRules.Removal}" : finding, refuses: matters);
+        }
         foreach (var type in values.Where(type => Symbols.SitesOf(type).Any(site => site.Has("PersonalDataAttribute"))))
-            findings.WarnAtStart($"[PersonalData] in '{Symbols.NameOf(type)}' does not encrypt timers, results or prepared values in a " +
-                "trimmed program, because that requires reflection.", unlessReflected: true);
+            findings.Write($"model.HasPersonalData<{Symbols.CodeOf(type)}>();");
     }
 
     private static bool IsPreparation(INamedTypeSymbol type) =>

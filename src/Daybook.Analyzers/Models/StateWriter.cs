@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis;
 namespace Daybook.Analyzers.Models;
 
 /// <summary>Writes the registration of states, with the methods that fold events into them: see FoldCompiler in Daybook.Core.</summary>
-internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWriter keys, EventWriter events)
+internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWriter keys, EventWriter events, UncalledMethods uncalled)
 {
     private readonly HashSet<ITypeSymbol> _seen = new(SymbolEqualityComparer.Default);
 
@@ -27,9 +27,11 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
         var (creates, applies) = (folds.StartsEmpty ? folds.Applies : folds.Creates, folds.Applies);
         foreach (var (method, why) in folds.Unusable)
             findings.Refuse(method, why);
-        foreach (var method in folds.Reversed)
-            findings.WarnAtStart($"The static method {state.Name}.Apply does not fold '{FoldSymbols.EventOf(method).Type.Name}'. " +
-                "If it should, make the event its first parameter. Otherwise rename it.");
+        foreach (var method in folds.Reversed.Where(each => !uncalled.IsCalled(each)))
+            findings.Refuse(method, $"it does not fold '{FoldSymbols.EventOf(method).Type.Name}'. If it should, make the event its first " +
+                "parameter. Otherwise rename it");
+        foreach (var (method, why) in uncalled.FoldsOf(state, folds))
+            findings.Refuse(method, why);
         if (creates.Length == 0)
             findings.Refuse(state, $"it has no 'public static {state.Name} Create(TEvent)', so no event can create it");
         foreach (var fold in creates.Concat(applies))
@@ -92,7 +94,7 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
         from mark in Symbols.MarksOf(type, property, "UniqueAttribute").Take(1)
         let isOwn = SymbolEqualityComparer.Default.Equals(type, state)
         select isOwn && Symbols.DirectMarksOf(property, "UniqueAttribute").Any() ? Unique(type, property, mark)
-            : findings.Leniently(property, "Unique", () => $"{Unique(type, property, mark)}.Of<{Symbols.CodeOf(state)}>()"));
+            : $"{Unique(type, property, mark)}.Of<{Symbols.CodeOf(state)}>()");
 
     private string Unique(INamedTypeSymbol type, IPropertySymbol property, AttributeData mark)
     {

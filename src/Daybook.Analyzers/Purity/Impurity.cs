@@ -20,5 +20,13 @@ internal sealed class Impurity(DiagnosticDescriptor rule, string name, Location 
     /// <summary>Whether what it uses is the time zone of the machine.</summary>
     public bool IsZone { get; private set; }
 
-    public static Impurity OfZone(string name, Location location) => new(Rules.Outside, name, location) { IsZone = true };
+    /// <summary>Whether it may leave the result unchanged, as a log line or a time that is in fact in UTC does.</summary>
+    public bool MayBeHarmless { get; private set; } = name.StartsWith("Console.Write", StringComparison.Ordinal);
+
+    public static Impurity OfZone(string name, Location location, bool isCertain) =>
+        new(Rules.Outside, name, location) { IsZone = true, MayBeHarmless = !isCertain };
+
+    /// <summary>An impure fold gives another state after a restart, so it fails the build.</summary>
+    public DiagnosticSeverity SeverityIn(MethodFacts root) =>
+        root.IsFold && !MayBeHarmless ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning;
 }

@@ -29,12 +29,16 @@ internal static class ImpurityFinder
     /// <summary>The fields and properties whose initializers an operation depends on.</summary>
     public static IEnumerable<ISymbol> InitializedFor(IOperation operation) => operation switch
     {
-        IObjectCreationOperation { Type: { DeclaringSyntaxReferences.Length: > 0 } type } =>
-            type.OriginalDefinition.GetMembers().Where(member => member is (IFieldSymbol or IPropertySymbol) and { IsStatic: false }),
+        IObjectCreationOperation { Type: { DeclaringSyntaxReferences.Length: > 0 } type } => InitializedIn(type),
         IMemberReferenceOperation { Member: (IFieldSymbol or IPropertySymbol) and { IsStatic: true } member } =>
             [member.OriginalDefinition],
         _ => [],
     };
+
+    /// <summary>The fields and properties whose initializers run for each new object of a type.</summary>
+    public static IEnumerable<ISymbol> InitializedIn(ITypeSymbol type) => Symbols.Inherited(type)
+        .SelectMany(each => each.OriginalDefinition.GetMembers())
+        .Where(member => member is (IFieldSymbol or IPropertySymbol) and { IsStatic: false });
 
     /// <summary>What an operation does that a pure method may not do; null for nothing.</summary>
     public static Impurity? Find(IOperation operation)
@@ -42,13 +46,13 @@ internal static class ImpurityFinder
         if (IsOnlyNamed(operation))
             return null;
         if (MachineZone.NameOf(operation) is { } zone)
-            return Impurity.OfZone(zone, operation.Syntax.GetLocation());
+            return Impurity.OfZone(zone, operation.Syntax.GetLocation(), MachineZone.IsAlwaysUsed(operation));
         if (MemberOf(operation) is { } member && ImpureMembers.RuleOf(member) is { } rule)
             return new(rule, NameOf(member), operation.Syntax.GetLocation(), ImpureMembers.CureOf(member));
         return StaticStateOf(operation) is { } state ? new(Rules.StaticState, NameOf(state), operation.Syntax.GetLocation()) : null;
     }
 
-    /// <summary>A table that is filled once and only read is no state; a field that can be set, or a collection that is changed here,
+    /// <summary>A table that is filled once and only read is no state; a field that can be set, or an object that is changed here,
     /// is.</summary>
     private static ISymbol? StaticStateOf(IOperation operation) => operation switch
     {
@@ -64,11 +68,13 @@ internal static class ImpurityFinder
         IInvocationOperation call => call.Instance == collection && s_changing.Contains(call.TargetMethod.Name)
             && call.TargetMethod.ContainingNamespace.ToDisplayString() is "System.Collections.Generic" or "System.Collections.Concurrent"
                 or "System.Collections",
-        IPropertyReferenceOperation { Property.IsIndexer: true } item => item.Parent is IAssignmentOperation assignment
-            && assignment.Target == item,
-        IArrayElementReferenceOperation item => item.Parent is IAssignmentOperation assignment && assignment.Target == item,
+        IPropertyReferenceOperation or IFieldReferenceOperation => IsAssigned(collection.Parent) || IsChanged(collection.Parent),
+        IArrayElementReferenceOperation item => item.ArrayReference == collection && IsAssigned(item),
         _ => false,
     };
+
+    public static bool IsAssigned(IOperation target) =>
+        target.Parent is IIncrementOrDecrementOperation || (target.Parent is IAssignmentOperation assignment && assignment.Target == target);
 
     private static bool IsOnlyNamed(IOperation operation)
     {

@@ -25,6 +25,9 @@ internal static class MachineZone
         _ => null,
     };
 
+    /// <summary>Whether an operation uses the machine's zone whatever its arguments are.</summary>
+    public static bool IsAlwaysUsed(IOperation operation) => ImpurityFinder.MemberOf(operation) is { } member && IsLocal(member);
+
     /// <summary>The name of a type of the framework; null for any other.</summary>
     public static string? NameOf(ITypeSymbol? type) =>
         type?.ContainingNamespace?.ToDisplayString() is "System" or "System.Globalization" ? type.Name : null;

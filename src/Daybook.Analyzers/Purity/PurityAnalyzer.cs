@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Daybook.Analyzers.Purity;
 
@@ -39,26 +40,41 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
                 ExamineInitializer(block, methods.GetOrAdd(block.OwningSymbol, _ => new MethodFacts(null)));
             if (block.OwningSymbol is not IMethodSymbol method)
                 return;
-            var facts = methods.GetOrAdd(method, _ => new MethodFacts(RoleOf(method, conventions)));
+            var facts = methods.GetOrAdd(method, _ => FactsOf(method, conventions));
             block.RegisterOperationAction(operation => Examine(operation, method, facts), s_kinds);
+            block.RegisterOperationAction(
+                operation => NoteAssignment(operation.Operation, methods), OperationKind.PropertyReference, OperationKind.FieldReference);
         });
         context.RegisterCompilationEndAction(end => ReachedImpurities.Report(methods, end));
     }
 
-    private static string? RoleOf(IMethodSymbol method, Conventions conventions)
+    private static MethodFacts FactsOf(IMethodSymbol method, Conventions conventions)
     {
         if (conventions.IsHandler(method))
-            return $"the handler of '{method.Parameters[0].Type.Name}'";
-        return conventions.IsFold(method) ? $"the fold '{method.ContainingType.Name}.{method.Name}({method.Parameters[0].Type.Name})'"
-            : null;
+            return new($"the handler of '{method.Parameters[0].Type.Name}'");
+        if (!conventions.IsFold(method))
+            return new(null);
+        var facts = new MethodFacts($"the fold '{method.ContainingType.Name}.{method.Name}({method.Parameters[0].Type.Name})'", isFold: true);
+        foreach (var member in ImpurityFinder.InitializedIn(method.ContainingType))
+            facts.Calls.Enqueue(member);
+        return facts;
     }
 
-    /// <summary>An initializer may read the configuration once, but a time that it makes must be the same on every machine.</summary>
+    private static void NoteAssignment(IOperation reference, ConcurrentDictionary<ISymbol, MethodFacts> methods)
+    {
+        if (ImpurityFinder.IsAssigned(reference))
+            methods.GetOrAdd(((IMemberReferenceOperation)reference).Member.OriginalDefinition, _ => new MethodFacts(null)).IsAssigned = true;
+    }
+
+    /// <summary>A static initializer may read the configuration once, but a time that it makes must be the same on every machine.</summary>
     private static void ExamineInitializer(OperationBlockStartAnalysisContext block, MethodFacts facts) => block.RegisterOperationAction(
         context =>
         {
-            if (ImpurityFinder.Find(context.Operation) is { IsZone: true } impurity)
+            var impurity = ImpurityFinder.Find(context.Operation);
+            if (impurity is { IsZone: true })
                 facts.Impurities.Enqueue(impurity);
+            else if (impurity is not null && !block.OwningSymbol.IsStatic)
+                facts.InitialValues.Enqueue(impurity);
         },
         s_kinds);
 
@@ -72,8 +88,8 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
                 facts.Impurities.Enqueue(impurity);
             else
                 context.ReportDiagnostic(Diagnostic.Create(
-                    impurity.Rule, impurity.Location, PropertiesOf(impurity, method), facts.Role, impurity.Name,
-                    Cures.Of(impurity, method)));
+                    impurity.Rule, impurity.Location, impurity.SeverityIn(facts), null, PropertiesOf(impurity, method), facts.Role,
+                    impurity.Name, Cures.Of(impurity, method)));
         }
         else if (ImpurityFinder.MemberOf(context.Operation) is { DeclaringSyntaxReferences.Length: > 0 } member)
         {

@@ -10,13 +10,14 @@ internal static class ReachedImpurities
     {
         var reported = new HashSet<Location>();
         foreach (var (root, facts) in methods.Where(pair => pair.Value.Role is not null).Select(pair => (pair.Key, pair.Value))
-            .OrderBy(pair => pair.Key.ToDisplayString(), StringComparer.Ordinal))
+            .OrderBy(pair => !pair.Value.IsFold).ThenBy(pair => pair.Key.ToDisplayString(), StringComparer.Ordinal))
         {
             foreach (var (through, impurity) in From(facts, methods))
             {
                 if (reported.Add(impurity.Location))
                     context.ReportDiagnostic(Diagnostic.Create(
-                        Rules.Reached, impurity.Location, facts.Role, impurity.Name, Cures.Of(impurity, (IMethodSymbol)root), through));
+                        Rules.Reached, impurity.Location, impurity.SeverityIn(facts), null, null, facts.Role, impurity.Name,
+                        Cures.Of(impurity, (IMethodSymbol)root), through));
             }
         }
     }
@@ -33,12 +34,19 @@ internal static class ReachedImpurities
             var next = open.Pop();
             if (!seen.Add(next) || !methods.TryGetValue(next, out var facts) || facts.Role is not null)
                 continue;
-            foreach (var impurity in facts.Impurities.Where(impurity => impurity.Rule != Rules.StaticState))
+            var keepsInitialValue = root.IsFold && !facts.IsAssigned && !IsSetByBook(next);
+            foreach (var impurity in facts.Impurities.Concat(keepsInitialValue ? facts.InitialValues : [])
+                .Where(impurity => impurity.Rule != Rules.StaticState))
                 yield return (NameOf(next), impurity);
             foreach (var call in facts.Calls)
                 open.Push(call);
         }
     }
+
+    /// <summary>The book sets the <c>Id</c> of a state to its key.</summary>
+    private static bool IsSetByBook(ISymbol member) => member is IPropertySymbol { Name: "Id", SetMethod: not null }
+        && Symbols.In(member.ContainingAssembly.GlobalNamespace).Any(type =>
+            Symbols.Inherited(type).Contains(member.ContainingType, SymbolEqualityComparer.Default) && new FoldSymbols(type).IsState);
 
     private static string NameOf(ISymbol method) =>
         $"{method.ContainingType.Name}.{(method as IMethodSymbol)?.AssociatedSymbol?.Name ?? method.Name}";

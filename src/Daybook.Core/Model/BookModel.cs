@@ -23,8 +23,11 @@ internal sealed class BookModel(
 
     private int _commandsUnderWay;
 
-    /// <summary>What looks wrong in it, but does not keep the book from opening.</summary>
+    /// <summary>What looks wrong in it, but cannot give a wrong result.</summary>
     public ModelWarnings Warnings { get; init; } = new();
+
+    /// <summary>Why a <c>Handle</c> method is not the handler, by the type of its command.</summary>
+    public IReadOnlyDictionary<Type, string> LeftOut { private get; init; } = FrozenDictionary<Type, string>.Empty;
 
     public IEnumerable<CommandBinding> Commands => _commands.Values;
 
@@ -46,6 +49,12 @@ internal sealed class BookModel(
 
     /// <summary>The classes whose objects commands need on their way.</summary>
     public IEnumerable<InjectedClass> Injected => Behaviors.Concat(Commands.Select(command => command.Preparer).OfType<InjectedClass>());
+
+    /// <summary>Whether commands need a DI scope.</summary>
+    public bool HasScopedClasses { get; init; }
+
+    /// <summary>The categories and event types that the application has declared for raw appends.</summary>
+    public IReadOnlySet<string> RawNames { get; init; } = FrozenSet<string>.Empty;
 
     /// <summary>How the results of handlers are read where only the name of their type is known. If types of two assemblies share a
     /// name, their results stay in the stored form.</summary>
@@ -120,7 +129,7 @@ internal sealed class BookModel(
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>.</exception>
     public CommandBinding Command(Type type) => _commands.Find(type) ?? throw new DaybookException(
-        ErrorCode.UnknownType, Warnings.WhyLeftOut(type) is { } why
+        ErrorCode.UnknownType, LeftOut.GetValueOrDefault(type) is { } why
             ? $"No handler is registered for commands of type '{type}'. {why}"
             : $"No handler is registered for commands of type '{type}'; add it with AddHandlersFrom<T> or AddHandlers.");
 

@@ -25,12 +25,13 @@ internal static class MarkCases
         ["Authorizes"] = ("", []),
         ["ReceivesEngineEvents"] = ("", []),
         ["BookModel"] = ("", []),
-        ["DaybookHandler"] = ("", []),
+        ["DaybookHandler"] = ("", Enum.GetValues<Use>()),
         ["DaybookEdition"] = ("1", Enum.GetValues<Use>()),
     };
 
     public static IEnumerable<Type> Attributes => new[] { typeof(Decision).Assembly, typeof(Book).Assembly }
-        .SelectMany(assembly => assembly.GetExportedTypes()).Where(type => type.IsSubclassOf(typeof(Attribute)));
+        .SelectMany(assembly => assembly.GetExportedTypes()).Where(type => type.IsSubclassOf(typeof(Attribute)))
+        .Where(type => type.GetCustomAttribute<AttributeUsageAttribute>()!.ValidOn != AttributeTargets.Assembly); // it has only one place
 
     /// <exception cref="KeyNotFoundException">An attribute is new. Add it above, and to MarkRules.</exception>
     public static MarkCase[] All() => [.. Attributes.SelectMany(Of).Select((each, i) => each with { Number = 1000 + i })];

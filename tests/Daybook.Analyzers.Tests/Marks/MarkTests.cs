@@ -52,8 +52,12 @@ public sealed class MarkTests
         var code = Code.Of(Usings + string.Concat(cases.Select(each => each.Code)));
         var reported = await code.MessagesAsync("DAYBOOK014");
         using var log = new LogLines();
-        await using var book = await Builder(await code.CompilationAsync(), isGenerated).OpenAsync(logging: log);
-        var (logged, wrong) = (log.Lines.Where(line => line.StartsWith("Warning", StringComparison.Ordinal)).ToArray(), new List<string>());
+        var refusing = Builder(await code.CompilationAsync(), isGenerated);
+        var refusals = Assert.Throws<DaybookException>(() => refusing.Start()).Message.Split('\n');
+        var harmless = Code.Of(Usings + string.Concat(cases.Where(each => each.IsEffective || !Matters(each)).Select(each => each.Code)));
+        await using var book = await Builder(await harmless.CompilationAsync(), isGenerated).OpenAsync(logging: log);
+        var logged = log.Lines.Where(line => line.StartsWith("Warning", StringComparison.Ordinal)).ToArray();
+        List<string> wrong = [];
 
         foreach (var each in cases)
         {
@@ -63,12 +67,16 @@ public sealed class MarkTests
                 wrong.Add($"{each} has no effect");
             if (reported.Any(Names) == each.IsEffective)
                 wrong.Add($"{each} is {(each.IsEffective ? "" : "not ")}reported by the analyzer");
-            if (logged.Any(text => Names(text) && text.Contains("no effect", StringComparison.Ordinal)) == each.IsEffective)
+            var findings = Matters(each) ? refusals : logged;
+            if (findings.Any(text => Names(text) && text.Contains("no effect", StringComparison.Ordinal)) == each.IsEffective)
                 wrong.Add($"{each} is {(each.IsEffective ? "" : "not ")}reported by the book");
         }
 
         Assert.True(wrong.Count == 0, $"{wrong.Count} faults in {cases.Length} cases:\n{string.Join('\n', wrong)}");
     }
+
+    private static bool Matters(MarkCase mark) => mark.Attribute
+        is "PersonalData" or "DataSubject" or "Tag" or "Unique" or "Aggregate" or "InternalCommand" or "KeyedBy" or "FixedKey" or "Prepared";
 
     private static DaybookBuilder Builder(Compilation compilation, bool isGenerated)
     {

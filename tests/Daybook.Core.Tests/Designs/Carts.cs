@@ -91,9 +91,4 @@ internal static class Carts
             return Decision.Reject("spoiled");
         }
     }
-
-    internal static class Strict
-    {
-        public static Decision Handle(Start c, Immutable? cart) => Decision.Reject("closed");
-    }
 }

@@ -60,6 +60,13 @@ public sealed class FormerHelperTests
     {
         public static Decision Handle(Open c, Tab? tab) => Decision.Emit(Handle(new Step(c.Tab), tab)).And(new Added(5));
 
+        /// <summary>Uses the methods as helpers.</summary>
+        public static object[] Preview(Tab tab, CommandContext context) =>
+        [
+            Handle(new Start(1), tab), Handle(new Seat((1, 1)), tab), Handle(new Foreign("a"), null!), Handle(new Step("a"), tab, context),
+            Handle((Add)null!, null!),
+        ];
+
         public static Started Handle(Step c, Tab? tab) => new(c.Tab);
 
         public static Started[] Handle(Step c, Tab? tab, CommandContext context) => [];

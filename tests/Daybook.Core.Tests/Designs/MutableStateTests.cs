@@ -47,15 +47,6 @@ public sealed class MutableStateTests
         Assert.Same((await book.ReadAsync<Immutable>(1)).State, (await book.ReadAsync<Immutable>(1)).State);
     }
 
-    [Theory]
-    [InlineData(typeof(Strict), typeof(Handlers<Immutable>))]
-    [InlineData(typeof(Handlers<Immutable>), typeof(Strict))]
-    public async Task Handler_that_returns_a_decision_wins_over_one_that_returns_events(Type first, Type second)
-    {
-        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(first).AddHandlers(second).OpenAsync();
-        Assert.IsType<Outcome.Rejected>(await book.Send(new Start(1)));
-    }
-
     [Fact]
     public Task Scenario_runs_a_mutable_class_under_faults() => Scenario.For(book => book.AddHandlers(typeof(Handlers<Constructed>)))
         .Given(1, new Started("ann")).When(new Add(1, [2])).ThenState<Constructed>(1, cart => cart.Lines[0].Count == 2).UnderFaults(20);

@@ -70,7 +70,7 @@ public sealed class SecondCreationEventTests
     }
 
     [Fact]
-    public async Task Event_without_a_method_or_marked_as_unchanging_is_recorded()
+    public async Task Event_that_is_marked_as_unchanging_is_recorded()
     {
         await using var book = await Builder().OpenAsync();
 
@@ -113,7 +113,7 @@ public sealed class SecondCreationEventTests
     [EventType("again.raised")]
     public sealed record Raised(int By);
 
-    [EventType("again.viewed")]
+    [EventType("again.viewed", ChangesState = false)]
     public sealed record Viewed;
 
     public sealed record Order(int Total)

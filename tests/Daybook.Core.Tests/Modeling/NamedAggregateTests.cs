@@ -75,10 +75,6 @@ public sealed class NamedAggregateTests
     }
 
     [Fact]
-    public void Category_with_a_slash_is_warned_of_since_its_streams_could_be_those_of_another() => Assert.Contains(
-        "'slot/of'", Assert.Single(new DaybookBuilder().AddAggregate<Nested>().BuildModel().Warnings.Texts), StringComparison.Ordinal);
-
-    [Fact]
     public async Task Events_for_many_aggregates_are_found_by_key_and_by_stream()
     {
         await using var book = await OpenAsync(typeof(CheckoutHandler));
@@ -134,12 +130,6 @@ public sealed record Coupon(int Uses)
     public static Coupon Create(Seen e) => new(1);
 
     public Coupon Apply(Seen e) => new(Uses + 1);
-}
-
-[Aggregate("slot/of")]
-public sealed record Nested(int Count)
-{
-    public static Nested Create(Seen e) => new(1);
 }
 
 public sealed record Reserve<TKey>(TKey Slot, string What);

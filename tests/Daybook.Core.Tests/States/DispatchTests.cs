@@ -60,25 +60,15 @@ public sealed class DispatchTests
     }
 
     [Fact]
-    public async Task Event_that_the_state_does_not_take_is_recorded_and_changes_nothing()
+    public async Task Event_that_the_state_does_not_take_is_recorded_only_if_it_changes_no_state()
     {
         await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(AccountHandlers)).AddAggregate<Stranger>()
             .AddEvent<Noted>().OpenAsync();
         await book.Send(new Do("a", new Opened()));
-        Assert.IsType<Outcome.Accepted>(await book.Send(new Do("a", new Strange())));
+        await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Do("a", new Strange())));
         Assert.IsType<Outcome.Accepted>(await book.Send(new Do("a", new Noted("only recorded"))));
-        Assert.Equal((new Account(0, 0), new StreamVersion(3)),
+        Assert.Equal((new Account(0, 0), new StreamVersion(2)),
             ((await book.ReadAsync<Account>("a")).State, (await book.ReadAsync<Account>("a")).Version));
-    }
-
-    [Fact]
-    public void Registered_event_that_no_state_takes_is_warned_of_unless_it_is_marked()
-    {
-        var model = new DaybookBuilder().AddHandlers(typeof(AccountHandlers)).AddEvent<Noted>().AddUpcast<Strange, Lost>(_ => new Lost())
-            .BuildModel();
-        var warning = Assert.Single(model.Warnings.Texts);
-        Assert.Contains(nameof(Lost), warning, StringComparison.Ordinal);
-        Assert.Contains("ChangesState = false", warning, StringComparison.Ordinal);
     }
 
     public abstract record AccountEvent(int By);

@@ -1,4 +1,5 @@
 using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Mistakes;
 
 namespace Daybook.Core.Tests.States;
 
@@ -27,19 +28,10 @@ public sealed class HandlersLeftOutTests
     [Theory]
     [InlineData(typeof(OneGoodOneAsync))]
     [InlineData(typeof(OneGoodOneBad))]
-    public async Task Unusable_method_next_to_a_handler_is_named_in_a_warning_and_when_its_command_is_sent(Type handlers)
-    {
-        var builder = new DaybookBuilder().UseMemory().AddHandlers(handlers);
-        var warning = Assert.Single(builder.BuildModel().Warnings.Texts);
-        Assert.Contains("asynchronous", warning, StringComparison.Ordinal);
-        await using var book = await builder.OpenAsync();
-        var failed = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Command("a")));
-        Assert.Contains(warning, failed.Message, StringComparison.Ordinal);
-    }
+    public void Unusable_method_next_to_a_handler_fails_the_start(Type handlers) => Mistaken.With(handlers).AssertRefused("asynchronous");
 
     [Fact]
-    public void Class_without_a_handler_is_warned_of() => Assert.Contains(
-        "no handler", Assert.Single(new DaybookBuilder().AddHandlers(typeof(Empty)).BuildModel().Warnings.Texts), StringComparison.Ordinal);
+    public void Class_without_a_handler_fails_the_start() => Mistaken.With(typeof(Empty)).AssertRefused("no handler");
 
     [Fact]
     public async Task Internal_class_and_inherited_handlers_are_used()

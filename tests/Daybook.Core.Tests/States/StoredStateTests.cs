@@ -143,7 +143,7 @@ public sealed class StoredStateTests
         public static Decision Handle(Vandalize c, Counts counts)
         {
             counts.By.Clear();
-            return Decision.Nothing;
+            return Decision.Reject("vandalized");
         }
     }
 

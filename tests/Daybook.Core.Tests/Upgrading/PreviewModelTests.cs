@@ -7,12 +7,12 @@ namespace Daybook.Core.Tests.Upgrading;
 public sealed class PreviewModelTests
 {
     [Fact]
-    public async Task Keys_without_a_proof_of_their_text_work_with_a_warning()
+    public async Task Trusted_keys_without_a_proof_keep_their_streams()
     {
-        await ExpectKeyAsync(new Seat(3, 14), "cell/3-14", "IParsable");
-        await ExpectKeyAsync(new Uri("urn:isbn:1"), "cell/urn:isbn:1", "IParsable");
-        await ExpectKeyAsync(new Sku("s"), "cell/s", "Equals");
-        await ExpectKeyAsync<object>(17, "cell/17", "different types");
+        await ExpectKeyAsync(new Seat(3, 14), "cell/3-14");
+        await ExpectKeyAsync(new Uri("urn:isbn:1"), "cell/urn:isbn:1");
+        await ExpectKeyAsync(new Sku("s"), "cell/s");
+        await ExpectKeyAsync<object>(17, "cell/17");
     }
 
     [Fact]
@@ -27,10 +27,17 @@ public sealed class PreviewModelTests
     }
 
     [Fact]
-    public async Task Event_without_a_method_is_recorded_and_leaves_the_state_as_it_is()
+    public async Task Stored_event_without_a_method_leaves_the_state_as_it_is()
     {
-        var read = await AfterRestartAsync<Cell>(builder => builder.AddEvent<Named>(), new Named("a"), new Added(1), new Named("b"));
-        Assert.Equal((new Cell(1), 3), (read.State, read.Version.Value));
+        var released = BookOf<Cell>(builder => builder.AddEvent<Named>());
+        EventData[] stored = [new(typeof(Named).GetCustomAttributes(false).OfType<EventTypeAttribute>().Single().Name, "{}"u8.ToArray())];
+        await using var book = await released.OpenAsync();
+        await book.Send(new Do<Cell>("a", new Added(1)));
+        await book.Streams.AppendAsync(new("cell/a"), ExpectedVersion.Any, stored, new CommandId(Guid.NewGuid()));
+
+        var read = await book.ReadAsync<Cell>("a");
+
+        Assert.Equal((new Cell(1), 2), (read.State, read.Version.Value));
     }
 
     [Fact]
@@ -107,10 +114,9 @@ public sealed class PreviewModelTests
         Assert.Single((await book.ReadAsync<FixedClub>("a")).State!.Names);
     }
 
-    private static async Task ExpectKeyAsync<TKey>(TKey key, string stream, string warning)
+    private static async Task ExpectKeyAsync<TKey>(TKey key, string stream)
     {
         var builder = new DaybookBuilder().UseMemory().AddHandlers(typeof(CellHandlers<TKey>));
-        Assert.Contains(warning, Assert.Single(builder.BuildModel().Warnings.Texts), StringComparison.Ordinal);
         await using var book = await builder.OpenAsync();
         await book.Send(new Add<TKey>(key, 1));
         var read = await book.ReadAsync<Cell>(key!);

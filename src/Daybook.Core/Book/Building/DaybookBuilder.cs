@@ -79,7 +79,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// </summary>
     /// <remarks>Constructor arguments come from dependency injection, if available.</remarks>
     /// <param name="lifetime">
-    /// Whether all commands share one instance (the default), or each gets a new instance in its own scope, for services such as a
+    /// Whether all commands share one instance (the default), or each gets a new instance in the command's scope, for services such as a
     /// <c>DbContext</c>.
     /// </param>
     public DaybookBuilder AddBehavior<[DynamicallyAccessedMembers(InjectedClass.Needed)] TBehavior>(
@@ -94,7 +94,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// <see cref="AddHandlersFrom"/> finds those of its assembly. Constructor arguments come from the container, if there is one.
     /// </remarks>
     /// <param name="lifetime">
-    /// Whether all commands share one instance (the default), or each gets a new instance in its own scope, for services such as a
+    /// Whether all commands share one instance (the default), or each gets a new instance in the command's scope, for services such as a
     /// <c>DbContext</c>.
     /// </param>
     /// <exception cref="DaybookException">It implements no such interface, or another class prepares the same.</exception>
@@ -116,7 +116,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// <exception cref="DaybookException">It has no <see cref="EventTypeAttribute"/>, or another type has its name.</exception>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     public DaybookBuilder AddEvent<TEvent>()
-        where TEvent : notnull => Register(model => model.AddEvent(typeof(TEvent)));
+        where TEvent : notnull => Register(model => model.AddLooseEvent(typeof(TEvent)));
 
     /// <summary>
     /// Registers a conversion (upcast) from an old event type to a new one, applied when stored events are read. Upcasts can be chained.
@@ -208,7 +208,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         where TReaction : class, IReaction
     {
         Projections.AddReaction<TReaction>(lifetime != ServiceLifetime.Singleton);
-        return this;
+        return Register(model => model.Unregistered.Known.Add(typeof(TReaction)));
     }
 
     /// <summary>Enables timers, so that handlers can schedule commands for later (<see cref="Decision.Schedule"/>).</summary>

@@ -32,6 +32,7 @@ public sealed class ModelRegistration
         _json = new JsonEventSerializer(context);
         _model.AddJson(context);
         _model.Types.Assemblies.Add(context.GetType().Assembly);
+        _model.Unregistered.Scanned.Add(context.GetType().Assembly);
     }
 
     /// <summary>Adds a warning that the book logs when it opens.</summary>
@@ -42,6 +43,18 @@ public sealed class ModelRegistration
         if (!unlessReflected || !TypeReflection.IsSupported)
             _model.Warnings.Add(text);
     }
+
+    /// <summary>Adds a mistake that keeps the book from opening.</summary>
+    /// <param name="text">The finding and its remedy.</param>
+    public void Refuse(string text) => _model.Mistakes.Add(text);
+
+    /// <summary>Declares that a type has personal data, which a trimmed program cannot encrypt.</summary>
+    public void HasPersonalData<T>() => _model.Feature<PersonalDataFeature>().Marked.Add(typeof(T));
+
+    /// <summary>Declares a reaction or behavior that its own project never registers.</summary>
+    /// <param name="name">The full name of its class.</param>
+    /// <param name="isReaction">False for a behavior.</param>
+    public void Expect(string name, bool isReaction) => _model.Unregistered.Declared.Add((name, isReaction));
 
     /// <summary>Adds an event type.</summary>
     /// <param name="name">Its stable name.</param>
@@ -54,6 +67,7 @@ public sealed class ModelRegistration
         _model.Types.Add(typeof(TEvent), isIdentity);
         _model.Feature<TagsFeature>().Declare(typeof(TEvent), Array.ConvertAll(tags, tag => tag.Declared));
         _model.AddEvent(typeof(TEvent), name, changesState);
+        _model.FoundEvents.Add(typeof(TEvent));
     }
 
     /// <summary>Adds a state type, unless it is already registered. Its events are added separately.</summary>

@@ -18,6 +18,7 @@ internal sealed partial class CommandPassage(
     CancellationToken cancellationToken)
 {
     private CommandId _id = id;
+    private IInjectedObjects _objects = pipeline.Models.Objects;
     private int _reached;
 
     /// <summary>The rejection or exception of the first behavior that was skipped. Those after it still run, and may deny access.</summary>
@@ -45,6 +46,17 @@ internal sealed partial class CommandPassage(
     }
 
     private ValueTask<Outcome> BeginAsync(CommandOptions options) =>
+        model.HasScopedClasses ? RunInServiceScopeAsync(options) : ChooseIdAsync(options);
+
+    private async ValueTask<Outcome> RunInServiceScopeAsync(CommandOptions options)
+    {
+        var scope = pipeline.Models.Objects.BeginCommand();
+        await using var ending = scope.ConfigureAwait(false);
+        _objects = scope;
+        return await ChooseIdAsync(options).ConfigureAwait(false);
+    }
+
+    private ValueTask<Outcome> ChooseIdAsync(CommandOptions options) =>
         FormerIds.Of(_id) is { } former ? RunUnderEitherIdAsync(former, options) : PassAsync(0, options);
 
     private async ValueTask<Outcome> RunUnderEitherIdAsync(CommandId former, CommandOptions options)
@@ -68,7 +80,7 @@ internal sealed partial class CommandPassage(
         Outcome outcome;
         try
         {
-            outcome = await pipeline.Models.Objects.UseAsync(model.Behaviors[step], behavior => ((ICommandBehavior)behavior).HandleAsync(
+            outcome = await _objects.UseAsync(model.Behaviors[step], behavior => ((ICommandBehavior)behavior).HandleAsync(
                 command.Command, _id, options, changed => PassAsync(step + 1, InSameScope(changed, options)), cancellationToken))
                 .ConfigureAwait(false);
         }
@@ -138,7 +150,7 @@ internal sealed partial class CommandPassage(
         {
             if (current.Foreign is { } body && pipeline.Models.Members is { } guard)
                 await guard.RequireKeptAsync(body, isForwarded: false, cancellationToken).ConfigureAwait(false);
-            var prepared = await current.PrepareAsync(pipeline.Models.Objects, _id, RequestCheck.Command(_id, options), cancellationToken)
+            var prepared = await current.PrepareAsync(_objects, _id, RequestCheck.Command(_id, options), cancellationToken)
                 .ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             var request = current.Request(_id, prepared);

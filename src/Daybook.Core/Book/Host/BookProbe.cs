@@ -25,6 +25,7 @@ internal sealed class BookProbe(Book book)
     {
         builder.Setup.LeaveOutServers();
         builder.Projections.RemoveExternal();
+        builder.Register(model => model.IsPartial = true);
         return builder.Register(model => model.Feature<PersonalDataFeature>().Keys = null).UseMemory()
             .UseProjectionSink(_ => new(new MemoryProjections(builder.DocumentJson)));
     }

@@ -163,8 +163,12 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <param name="describe">Asks the cluster which book it has. Gets the id to prefer if the silos disagree.</param>
     public void RegisterClient(
         IServiceCollection services, Func<IServiceProvider, ClusterNetwork> network,
-        Func<IServiceProvider, Guid?, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe) => Register(services, null,
-        (provider, time, logging) => new RemoteBookHost(builder, provider, network(provider), id => describe(provider, id), time, logging));
+        Func<IServiceProvider, Guid?, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe)
+    {
+        builder.Register(model => model.IsClient = true);
+        Register(services, null, (provider, time, logging) =>
+            new RemoteBookHost(builder, provider, network(provider), id => describe(provider, id), time, logging));
+    }
 
     /// <summary>Replaces the parts that depend on where the book runs: in a cluster or in a simulation.</summary>
     public void UseSeams(Func<IServiceProvider?, BookSeams> seams) => _seams = seams;

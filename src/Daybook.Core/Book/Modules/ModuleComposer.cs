@@ -14,7 +14,7 @@ internal sealed class ModuleComposer(DaybookBuilder application)
     /// <exception cref="DaybookException">A module is refused. If two conflict, it is the last one.</exception>
     public BookModel Compose(IReadOnlyList<BookModule> modules)
     {
-        var model = Build(modules);
+        var model = Build(modules, isPartial: false);
         var commands = model.Commands.GroupBy(command => CommandNames.FullNameOf(command.CommandType));
         if (commands.FirstOrDefault(same => same.Count() > 1) is { } twice)
             throw modules[^1].Refusal($"it handles the command '{twice.Key}', which the program or another plugin already handles");
@@ -39,6 +39,9 @@ internal sealed class ModuleComposer(DaybookBuilder application)
     private Type? ChangedState(BookModel model) =>
         application.Projections.StatesIn(model).Except(application.Projections.StatesIn(Build([]))).FirstOrDefault().Key;
 
-    private BookModel Build(IEnumerable<BookModule> modules) =>
-        ModelFactory.Build([.. application.Registrations, .. modules.Select(module => (Action<BookModelBuilder>)module.AddTo)]);
+    private BookModel Build(IEnumerable<BookModule> modules, bool isPartial = true) => ModelFactory.Build(
+    [
+        .. application.Registrations, model => model.IsPartial |= isPartial,
+        .. modules.Select(module => (Action<BookModelBuilder>)module.AddTo),
+    ]);
 }

@@ -35,7 +35,7 @@ internal sealed class ModuleRegistrations : IPluginBuilder, IContextUpcasts
         where TReaction : class, IReaction
     {
         Projections.AddReaction<TReaction>();
-        return this;
+        return Add(model => model.Unregistered.Known.Add(typeof(TReaction)));
     }
 
     public IPluginBuilder AddHandlersFrom<T>() => Add(model => model.AddAssembly(typeof(T).Assembly));
@@ -50,7 +50,7 @@ internal sealed class ModuleRegistrations : IPluginBuilder, IContextUpcasts
         where TState : class => Add(model => model.AddAggregate(typeof(TState)));
 
     public IPluginBuilder AddEvent<TEvent>()
-        where TEvent : notnull => Add(model => model.AddEvent(typeof(TEvent)));
+        where TEvent : notnull => Add(model => model.AddLooseEvent(typeof(TEvent)));
 
     public IPluginBuilder AddUpcast<TOld, TNew>(Func<TOld, TNew> upcast)
         where TOld : class

@@ -184,7 +184,8 @@ internal sealed partial class ProjectionRegistrations
     {
         var id = ProjectionId.OfReaction(typeof(TReaction));
         var settings = typeof(TReaction).GetCustomAttribute<ReactionAttribute>()!;
-        IReaction reaction = isScoped ? new ScopedReaction(new InjectedClass(typeof(TReaction)), parts.Services, parts.Owner)
+        IReaction reaction = isScoped
+            ? new ScopedReaction(new InjectedClass(typeof(TReaction), IsScoped: true), parts.Services, parts.Owner)
             : Make<TReaction>(parts);
         reaction = parts.WrapReaction?.Invoke(reaction) ?? reaction;
         if (settings.InOrder && reaction.Concurrency > 1)

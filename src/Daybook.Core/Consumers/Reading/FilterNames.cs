@@ -8,7 +8,7 @@ internal static class FilterNames
     /// <summary>Reads nothing unless a name is not registered and resembles one that is.</summary>
     /// <param name="reader">Finds out whether raw events have such a name.</param>
     /// <param name="filter">The filter.</param>
-    /// <param name="mayFail">False to log a certain mistake too.</param>
+    /// <param name="mayFail">False to only log a mistake.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <inheritdoc cref="UnknownNames.Report" path="/exception"/>
     public static async ValueTask CheckAsync(BookReader reader, EventFilter? filter, bool mayFail, CancellationToken cancellationToken)
@@ -28,9 +28,9 @@ internal static class FilterNames
                 return;
             var isStored = await reader.ReadBatchesAsync(null, only, reader.NewSession(), cancellationToken)
                 .AnyAsync(batch => batch.Events.Any(), cancellationToken).ConfigureAwait(false);
-            if (isStored || !suspect.IsCertain)
+            if (isStored)
                 reader.Models.UnknownNames.Accept(suspect);
-            if (!isStored)
+            else
                 reader.Models.UnknownNames.Report("A filter", suspect, mayFail);
         }
     }

@@ -157,7 +157,22 @@ internal sealed class AggregateModel
     public static string CategoryOf(Type stateType) => stateType.GetCustomAttribute<AggregateAttribute>()?.Category
         ?? KebabCase(stateType.Name);
 
-    public StreamId StreamOf(string key) => _names.Of(key);
+    /// <summary>The categories of other aggregates that start with this one and a slash.</summary>
+    public string[] NestedCategories { get; set; } = [];
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the key makes no name, or that of a stream of another
+    /// category.</exception>
+    public StreamId StreamOf(string key)
+    {
+        var stream = _names.Of(key);
+        foreach (var nested in NestedCategories)
+        {
+            if (stream.KeyAfter(nested) is not null)
+                throw KeyText.Bad($"The key '{key}' of '{StateType}' names the stream '{stream}', which belongs to the category " +
+                    $"'{nested}'. Use another key.");
+        }
+        return stream;
+    }
 
     /// <summary>The state after an event, both in the form in which states are kept. Pure as far as the user's methods are.</summary>
     /// <param name="kept">The state before, then the state after; null when there is none.</param>

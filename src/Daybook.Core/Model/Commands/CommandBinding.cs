@@ -17,8 +17,11 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>Whether it is a <c>Read</c> method, whose decision has only a result and is not recorded.</summary>
     public bool IsQuery { get; init; }
 
-    /// <summary>Whether the method returns its events directly. If another returns a decision, this one is only its helper.</summary>
+    /// <summary>Whether the method returns its events directly.</summary>
     public bool ReturnsEvents { get; init; }
+
+    /// <summary>Whether its handler gets copies of mutable states; set when the model is built.</summary>
+    public bool GetsCopies { get; set; }
 
     /// <summary>The decision that carries the result of a query.</summary>
     public static Decision Answer(object? result) => result is null ? Decision.Nothing : Decision.Nothing.Return(result).Whole!;
@@ -181,7 +184,7 @@ internal sealed class CommandBinding<TCommand>(
     /// <summary>Has the command prepared, unless it is.</summary>
     /// <returns>Its options with the result.</returns>
     public async ValueTask<CommandOptions> PrepareAsync(
-        InjectedObjects objects, TCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)
+        IInjectedObjects objects, TCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)
     {
         if (_prepared is null || options.Headers?.ContainsKey(PreparedAttribute.Header) == true)
             return options;

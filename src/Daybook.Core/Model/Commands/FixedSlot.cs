@@ -31,10 +31,15 @@ internal sealed class FixedSlot<TCommand> : ParameterSlot<TCommand>
     public override bool HasKeysLike(object key, AggregateModel aggregate) => aggregate == _target.Model
         && (!KeyTypes.IsTypedId(key) || aggregate.KeyTypes.Exists(types => KeyTypes.Match(types, key)));
 
-    public override void Collect(TCommand command, List<Target> targets, KeyNaming naming) => targets.Add(_target);
+    public override void Collect(TCommand command, List<Target> targets, KeyNaming naming)
+    {
+        if (_target.Model.NestedCategories.Length > 0)
+            _ = _target.Model.StreamOf(_target.Stream.KeyAfter(_target.Model.Category)!);
+        targets.Add(_target);
+    }
 
     public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) =>
-        _target.Model.Form.Open(states[next++].State);
+        HandlerCopies.Open(_target.Model, states[next++].State);
 
     private static DaybookException Wrong(string what) =>
         new(ErrorCode.InvalidArgument, $"The handler of '{typeof(TCommand).Name}' {what}");

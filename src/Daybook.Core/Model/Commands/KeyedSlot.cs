@@ -106,7 +106,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         }
 
         public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) =>
-            _key(command) is null ? null : model.Form.Open(states[next++].State);
+            _key(command) is null ? null : HandlerCopies.Open(model, states[next++].State);
 
         public override string? TextOf(TCommand command) => _key(command) is { } key ? _format.TextOf(key, KeyNaming.Exact) : null;
     }
@@ -131,7 +131,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         }
 
         public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) =>
-            Array.Exists(_parts, part => part.TextOf(command) is null) ? null : model.Form.Open(states[next++].State);
+            Array.Exists(_parts, part => part.TextOf(command) is null) ? null : HandlerCopies.Open(model, states[next++].State);
 
         public override string? TextOf(TCommand command)
         {
@@ -188,7 +188,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
             var all = KeysOf(command);
             var bound = new Dictionary<TKey, TState?>(all.Length);
             foreach (var key in all)
-                bound.Add(key, (TState?)model.Form.Open(states[next++].State));
+                bound.Add(key, (TState?)HandlerCopies.Open(model, states[next++].State));
             return bound;
         }
 

@@ -80,8 +80,28 @@ internal sealed class BookModelBuilder
     /// <summary>Whether the book writes snapshots as streams grow. If not, its states need not survive being stored.</summary>
     public bool WritesSnapshots { get; set; } = true;
 
-    /// <summary>What looks wrong, but does not keep the book from opening.</summary>
     public ModelWarnings Warnings { get; } = new();
+
+    public ModelMistakes Mistakes { get; } = new();
+
+    public SkippedHandlers Skipped { get; } = new();
+
+    public UnregisteredClasses Unregistered { get; } = new();
+
+    /// <summary>The event types that came with an assembly. A state must take each, unless it is loose or upcast.</summary>
+    public HashSet<Type> FoundEvents { get; } = [];
+
+    /// <summary>The event types that were registered one by one. No state has to take them.</summary>
+    public HashSet<Type> LooseEvents { get; } = [];
+
+    /// <inheritdoc cref="BookModel.RawNames"/>
+    public HashSet<string> RawNames { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether it may lack some of the application's registrations, such as upcasts, as in a scenario or the tool.</summary>
+    public bool IsPartial { get; set; }
+
+    /// <summary>Whether the process only sends commands, and so runs no reactions and stores nothing.</summary>
+    public bool IsClient { get; set; }
 
     /// <summary>Whether handlers may schedule commands.</summary>
     public bool HasTimers { get; set; }
@@ -110,6 +130,7 @@ internal sealed class BookModelBuilder
         if (new BehaviorRole(behavior).Declared is null)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The behavior '{behavior}' does not say whether it checks access. " +
                 "Mark it with [Authorizes] if a retry must not get past its failures, and otherwise with [Authorizes(false)].");
+        Unregistered.Known.Add(behavior);
         _behaviors.Add(new InjectedClass(behavior, Services, isScoped));
     }
 
@@ -130,8 +151,12 @@ internal sealed class BookModelBuilder
     /// <exception cref="DaybookException">Another handler takes the same commands.</exception>
     public void AddHandler(CommandBinding binding, object handler, Type? declarer)
     {
+        var method = TypeReflection.IsSupported && handler is HandlerCode code ? code.Source as MethodInfo
+            : declarer is null ? null : HandlerConventions.Find(binding, declarer);
         if (_commands.TryGetValue(binding.CommandType, out var rival) && rival.ReturnsEvents != binding.ReturnsEvents)
         {
+            if ((binding.ReturnsEvents ? method : rival.Method) is { } overruled)
+                Skipped.AddOverruled(overruled, binding.CommandType);
             if (binding.ReturnsEvents)
                 return;
             _handlers.Remove(binding.CommandType);
@@ -147,8 +172,7 @@ internal sealed class BookModelBuilder
                     : "it only looks aggregates up. Take the first one as a state parameter."));
         _handlers.Add(binding.CommandType, handler);
         var added = Guard is null ? binding : binding.GuardedBy(Guard(binding.CommandType));
-        added.Method = TypeReflection.IsSupported && handler is HandlerCode code ? code.Source as MethodInfo
-            : declarer is null ? null : HandlerConventions.Find(binding, declarer);
+        added.Method = method;
         (binding.IsQuery ? _queries : _commands).Add(binding.CommandType, added);
     }
 
@@ -159,9 +183,6 @@ internal sealed class BookModelBuilder
     /// <exception cref="DaybookException">Its category names no streams, or is that of another.</exception>
     public void AddAggregate(AggregateModel model)
     {
-        if (model.Category.Contains('/', StringComparison.Ordinal))
-            Warnings.Add($"The category '{model.Category}' of '{model.StateType}' contains a '/'. Retention and reads by category see " +
-                "only the part before it, and an aggregate with that part as its category could name the same streams.");
         _ = model.StreamOf("key");
         if (_aggregates.Values.FirstOrDefault(x => x.Category == model.Category) is { } twin)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -201,7 +222,14 @@ internal sealed class BookModelBuilder
             _unchanging.Add(type);
     }
 
-    /// <summary>Adds an event type that no state needs to take.</summary>
+    /// <summary>Adds one of the <see cref="LooseEvents"/>.</summary>
+    public void AddLooseEvent(Type type)
+    {
+        AddEvent(type);
+        LooseEvents.Add(type);
+    }
+
+    /// <summary>Adds an event type that changes no state.</summary>
     public void AddUnchangingEvent(Type type)
     {
         AddEvent(type);
@@ -243,24 +271,34 @@ internal sealed class BookModelBuilder
     /// <exception cref="DaybookException">What was registered does not fit together; the message names type, member or method.</exception>
     public BookModel Build()
     {
-        if (_ignored.FirstOrDefault(_events.ContainsKey) is { } both)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. Remove the type, or the " +
-                "call to Ignore.");
+        BookModel? model = null;
+        Mistakes.Collect(() => model = Compile());
+        Mistakes.ThrowIfAny();
+        return model!;
+    }
+
+    /// <returns>Null if it has mistakes.</returns>
+    private BookModel? Compile()
+    {
+        Mistakes.AddRange(_ignored.Where(_events.ContainsKey).Select(both =>
+            $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. Remove the type, or the call to Ignore."));
         Serializer ??= new JsonEventSerializer([.. _json, .. _features.Select(feature => feature.Json)]);
         foreach (var feature in _features)
             feature.AddTypes(this);
-        ApplyConventions();
-        new ModelCheck(_aggregates.Values, _upcastTypes, _events.Values, Warnings).Run(_unchanging);
+        new ModelCheck(this, _upcastTypes).Run();
+        if (TypeReflection.IsSupported)
+            MarkAudit.Run(this, _handlers.Values.OfType<HandlerCode>());
         var forms = new StoredForms(Serializer, Types.IsIdentity, WritesSnapshots, Warnings);
         var results = _commands.Values.Concat(_queries.Values).Select(command => command.Result).OfType<ResultForm>().ToArray();
         if (TypeReflection.IsSupported)
             forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys).Select(type => _aggregates[type]),
-                Types.Without(results.Select(result => result.Type)));
+                Types.Without(results.Select(result => result.Type)), Mistakes);
         var codec = CodecOf(forms);
-        _preparations.Bind(_commands);
+        Mistakes.Collect(() => _preparations.Bind(_commands));
         foreach (var feature in _features)
-            feature.Compile(this, codec);
+            Mistakes.Collect(() => feature.Compile(this, codec));
+        if (Mistakes.Any)
+            return null;
         foreach (var aggregate in _aggregates.Values.Concat(_engineAggregates))
             aggregate.Complete(forms.OfState(aggregate), codec);
         foreach (var aggregate in _aggregates.Values)
@@ -268,29 +306,19 @@ internal sealed class BookModelBuilder
         foreach (var result in results)
             result.Complete(forms.OfResult(result.Type));
         foreach (var command in _commands.Values)
+        {
             command.ChecksPurity = ChecksPurity;
-        Warnings.AddLeftOut(_commands.ContainsKey);
-        if (TypeReflection.IsSupported)
-            MarkAudit.Run(this, _handlers.Values.OfType<HandlerCode>());
+            command.GetsCopies = command.Aggregates.Any(aggregate => aggregate.Form.GetType() != typeof(StateForm));
+        }
         var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes)
             .Compile(_events, _aggregates.Values, _commands.Values, _queries.Values)
             with { HasTimers = HasTimers || HasOutbox, IsTrial = IsTrial, Keys = [.. KeysOf(codec)] };
         return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)
         {
             Behaviors = [.. _behaviors],
-            Queries = _queries, Warnings = Warnings,
+            HasScopedClasses = _behaviors.Exists(each => each.IsScoped) || _commands.Values.Any(each => each.Preparer?.IsScoped == true),
+            Queries = _queries, Warnings = Warnings, LeftOut = Skipped.Reasons, RawNames = RawNames.ToHashSet(StringComparer.Ordinal),
         };
-    }
-
-    private void ApplyConventions()
-    {
-        List<string> findings = [];
-        foreach (var aggregate in _aggregates.Values)
-            findings.AddRange(TypeReflection.IsSupported ? StateConventionCheck.Findings(aggregate) : []);
-        foreach (var command in _commands.Values.Where(command => command.Method is not null))
-            new HandlerConventions(command, command.Method!, findings.Add).Apply();
-        if (findings.Count > 0)
-            throw new DaybookException(ErrorCode.InvalidArgument, string.Join(Environment.NewLine, findings.Distinct()));
     }
 
     private IEnumerable<KeyShape> KeysOf(EventCodec codec) => _aggregates.Values.Where(aggregate => aggregate.KeyUses.Count > 0)

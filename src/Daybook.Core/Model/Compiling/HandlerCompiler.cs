@@ -7,7 +7,7 @@ namespace Daybook.Core.Model;
 /// <summary>Makes a <see cref="CommandBinding"/> of a handler, or reports what is wrong with it.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
-internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Action<string> warn)
+internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Action<string> refuse)
 {
     private static readonly MethodInfo s_bind = typeof(HandlerCompiler).GetMethod(nameof(Bind),
         BindingFlags.NonPublic | BindingFlags.Instance)!;
@@ -85,13 +85,13 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
                     $"'{typeof(TCommand).Name}.{properties[0].Name}' must be an IEnumerable<{key.Name}>, for parameter '{parameter.Name}'");
             models.Add(aggregates(state));
             return SlotCompiler<TCommand>.Many(
-                property, key, state, models[^1], nullability.GenericTypeArguments[1].ReadState != NullabilityState.Nullable, warn);
+                property, key, state, models[^1], nullability.GenericTypeArguments[1].ReadState != NullabilityState.Nullable, refuse);
         }
         if (parameter.ParameterType is not { IsClass: true, IsArray: false } || parameter.ParameterType == typeof(string))
             throw HandlerCode.Wrong(method,
                 $"parameter '{parameter.Name}' is neither a state record, a dictionary of them, a CommandContext, nor marked [Prepared]");
         models.Add(aggregates(parameter.ParameterType));
-        return SlotCompiler<TCommand>.Joined(properties, models[^1], nullability.ReadState != NullabilityState.Nullable, warn);
+        return SlotCompiler<TCommand>.Joined(properties, models[^1], nullability.ReadState != NullabilityState.Nullable, refuse);
     }
 
     private static bool MayBeService(ParameterInfo parameter) =>

@@ -18,25 +18,26 @@ internal static class HandlerFinder
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     /// <summary>The handlers of all types of an assembly, private ones left out.</summary>
-    /// <exception cref="DaybookException">A handler cannot be used, or no method that looks like one can.</exception>
-    public static FoundHandlers In(Assembly assembly) => Sort(
+    /// <param name="assembly">The assembly.</param>
+    /// <param name="mistakes">Receives the handlers that cannot be used.</param>
+    public static FoundHandlers In(Assembly assembly, ModelMistakes mistakes) => Sort(
         [.. assembly.GetTypes().Where(EventTypes.IsVisible)
             .SelectMany(type => type.GetMethods(All))
-            .Where(method => method.Name is "Handle" or "HandleAsync" && (Decides(method) || ReturnsEvents(method) || IsMarked(method)))],
-        type => type is { IsVisible: true, IsClass: true }, isOneClass: false);
+            .Where(method => method.Name is "Handle" or "HandleAsync" && (Decides(method) || MeansEvents(method) || IsMarked(method)))],
+        type => type is { IsVisible: true, IsClass: true }, isOneClass: false, mistakes);
 
     /// <summary>The handlers of one class, inherited ones included.</summary>
-    /// <inheritdoc cref="In(Assembly)"/>
-    public static FoundHandlers In(Type type)
+    public static FoundHandlers In(Type type, ModelMistakes mistakes)
     {
         ArgumentNullException.ThrowIfNull(type);
         var methods = StoredMembers.Hierarchy(type).SelectMany(t => t.GetMethods(All))
             .Where(method => !method.Name.Contains('.')).ToArray();
-        var named = methods.Where(method => method.Name == "Handle" || (method.Name == "HandleAsync" && Decides(method))).ToArray();
+        var named = Array.FindAll(
+            methods, method => method.Name == "Handle" || (method.Name == "HandleAsync" && (Decides(method) || MeansEvents(method))));
         if (named.Length == 0 && methods.Where(Decides).Select(method => $"'{method.Name}'").ToArray() is not [] and var others)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{NoneIn(type)} It has {string.Join(", ", others)}; rename the handler methods to Handle.");
-        return Sort(named, declaring => declaring == type, isOneClass: true);
+        return Sort(named, declaring => declaring == type, isOneClass: true, mistakes);
     }
 
     /// <summary>The queries that some types declare.</summary>
@@ -52,9 +53,11 @@ internal static class HandlerFinder
     /// <summary>Whether a method takes a command and a state, and returns events instead of a decision.</summary>
     public static bool ReturnsEvents(MethodInfo method) =>
         method is { Name: "Handle", IsPublic: true, IsStatic: true, ContainsGenericParameters: false }
-        && !Decides(method) && HandlerReturn.AreEvents(method.ReturnType)
-        && method.GetParameters() is [var command, .. var others] && !EventTypes.IsNamed(command.ParameterType)
-        && others.Any(each => FormsOf(each) is { IsState: true } or { WithEnvelope: not null });
+        && !Decides(method) && HandlerReturn.AreEvents(method.ReturnType) && TakesCommandAndState(method);
+
+    /// <summary>Whether a method returns a decision, directly or after waiting.</summary>
+    public static bool Decides(MethodInfo method) => IsDecision(method.ReturnType)
+        || (method.ReturnType is { IsGenericType: true } type && type.GetGenericArguments() is [var only] && IsDecision(only));
 
     /// <summary>The folds of the type that a parameter takes one or several of.</summary>
     public static FoldForms FormsOf(ParameterInfo parameter) =>
@@ -82,7 +85,8 @@ internal static class HandlerFinder
     /// <param name="methods">The methods that look like handlers.</param>
     /// <param name="isPrimary">Whether a type is one whose public static <c>Handle</c> methods are certainly meant as handlers.</param>
     /// <param name="isOneClass">Whether their class was registered by name, and so must have a handler.</param>
-    private static FoundHandlers Sort(MethodInfo[] methods, Func<Type, bool> isPrimary, bool isOneClass)
+    /// <param name="mistakes">Receives those that are meant as handlers, and cannot be used.</param>
+    private static FoundHandlers Sort(MethodInfo[] methods, Func<Type, bool> isPrimary, bool isOneClass, ModelMistakes mistakes)
     {
         var direct = Array.FindAll(methods, ReturnsEvents);
         methods = [.. methods.Except(direct)];
@@ -92,9 +96,8 @@ internal static class HandlerFinder
             certain = Array.FindAll(methods, method => WhyUnusable(method) is null) is var usable && usable.Length + direct.Length > 0
                 ? usable
                 : methods;
-        if (certain.Concat(methods.Where(IsMarked)).Select(Refusal).FirstOrDefault(refusal => refusal is not null) is { } refused)
-            throw new DaybookException(ErrorCode.InvalidArgument, refused);
-        return new(certain, [.. methods.Except(certain).Concat(direct).Select(method =>
+        mistakes.AddRange(certain.Concat(methods.Where(IsMarked)).Select(Refusal).OfType<string>());
+        return new([.. certain.Where(method => WhyUnusable(method) is null)], [.. methods.Except(certain).Concat(direct).Select(method =>
             (method, Refusal(method) ?? (isOneClass && certain is [] ? null : HandlerIntent.Doubt(method, certain))))]);
     }
 
@@ -137,9 +140,14 @@ internal static class HandlerFinder
             : null;
     }
 
-    /// <summary>Whether a method returns a decision, directly or after waiting.</summary>
-    private static bool Decides(MethodInfo method) => IsDecision(method.ReturnType)
-        || (method.ReturnType is { IsGenericType: true } type && type.GetGenericArguments() is [var only] && IsDecision(only));
+    /// <summary>Whether a method takes a command and a state, and returns events, directly or after waiting.</summary>
+    private static bool MeansEvents(MethodInfo method) => !method.ContainsGenericParameters && TakesCommandAndState(method)
+        && HandlerReturn.AreEvents(
+            method.ReturnType is { Name: "Task`1" or "ValueTask`1", GenericTypeArguments: [var awaited] } ? awaited : method.ReturnType);
+
+    private static bool TakesCommandAndState(MethodInfo method) => method.GetParameters() is [var command, .. var others]
+        && !EventTypes.IsNamed(command.ParameterType)
+        && others.Any(each => FormsOf(each) is { IsState: true } or { WithEnvelope: not null });
 }
 
 /// <summary>The methods of a class or an assembly that look like handlers.</summary>

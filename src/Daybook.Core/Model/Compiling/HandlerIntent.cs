@@ -21,7 +21,8 @@ internal static class HandlerIntent
             : $"The method {method.DeclaringType!.Name}.Handle for '{method.GetParameters()[0].ParameterType.Name}' is skipped, because " +
                 "it may be a helper. If it is a handler, mark it, its class or its assembly with [DaybookHandler]. Otherwise rename it.";
 
-    private static bool IsDeclared(MethodInfo method) => method.GetParameters().Any(each => HandlerFinder.LookedUpBy(each) is not null)
+    /// <summary>Whether a method is marked as a handler, or takes what only a handler can.</summary>
+    public static bool IsDeclared(MethodInfo method) => method.GetParameters().Any(each => HandlerFinder.LookedUpBy(each) is not null)
         || new ICustomAttributeProvider[] { method, method.DeclaringType!, method.Module.Assembly }
             .Any(place => place.IsDefined(typeof(DaybookHandlerAttribute), inherit: false));
 

@@ -1,34 +1,60 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
 namespace Daybook.Core.Model;
 
-/// <summary>Compares the events that a book can meet with the methods of its states:
-/// what never meets is a mistake that nothing else would show.</summary>
-/// <param name="aggregates">All states.</param>
+/// <summary>Finds the code of a model that would never be called, and the events that would never reach a state. Nothing else would show
+/// those mistakes.</summary>
+/// <param name="model">Receives the findings.</param>
 /// <param name="upcasts">What old event types are read as.</param>
-/// <param name="events">The registered event types.</param>
-/// <param name="warnings">Receives the findings that lose no data.</param>
-internal sealed class ModelCheck(IReadOnlyCollection<AggregateModel> aggregates, IReadOnlyDictionary<Type, Type> upcasts,
-    IEnumerable<Type> events, ModelWarnings warnings)
+internal sealed class ModelCheck(BookModelBuilder model, IReadOnlyDictionary<Type, Type> upcasts)
 {
-    private readonly HashSet<Type> _read = [.. events.Concat(upcasts.Values).Where(type => upcasts.GetValueOrDefault(type, type) == type)];
+    private readonly HashSet<Type> _read =
+        [.. model.EventTypes.Values.Concat(upcasts.Values).Where(type => upcasts.GetValueOrDefault(type, type) == type)];
 
-    /// <exception cref="DaybookException">A method can never be called, so that the state would miss its events.</exception>
-    public void Run(IReadOnlySet<Type> unchanging)
+    /// <exception cref="DaybookException">The upcasts form a cycle, so nothing else can be checked.</exception>
+    public void Run()
     {
         CheckCircles();
-        foreach (var aggregate in aggregates)
+        foreach (var command in model.Bindings.Where(command => command.Method is not null))
         {
+            command.Validations = [];
+            new HandlerConventions(command, command.Method!, model.Mistakes.Add).Apply();
+        }
+        foreach (var aggregate in model.Aggregates)
+        {
+            aggregate.NestedCategories = [.. model.Aggregates.Select(other => other.Category)
+                .Where(other => other.StartsWith($"{aggregate.Category}/", StringComparison.Ordinal))];
             foreach (var parameter in aggregate.Parameters)
-                CheckIsCalled(aggregate, parameter);
+                model.Mistakes.Collect(() => CheckIsCalled(aggregate, parameter));
         }
-        foreach (var type in _read.Where(type => aggregates.Count > 0 && !unchanging.Contains(type)).OrderBy(type => type.FullName,
-            StringComparer.Ordinal))
-        {
-            if (type != typeof(object) && !aggregates.Any(aggregate => aggregate.Knows(type))) // an upcast may return any type
-                warnings.Add(
-                    $"No state takes events of type '{type}'. Add a Create or Apply method to the state they belong to; if they change " +
-                    $"no state, mark the type with [EventType(\"…\", ChangesState = false)].");
-        }
+        if (TypeReflection.IsSupported)
+            CheckCode();
+        if (model.IsPartial)
+            return;
+        model.Mistakes.AddRange(model.Unregistered.Findings(runsReactions: !model.IsClient));
+        foreach (var type in _read.Where(IsUntaken).OrderBy(type => type.FullName, StringComparer.Ordinal))
+            model.Mistakes.Add(
+                $"No state takes events of type '{type}'. Add a Create or Apply method to the state they belong to, or register their " +
+                "upcast. If they change no state, mark the type with [EventType(\"…\", ChangesState = false)].");
     }
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    private void CheckCode()
+    {
+        foreach (var aggregate in model.Aggregates)
+        {
+            var handlers = model.Bindings.Where(each => each.Aggregates.Contains(aggregate)).Select(each => each.Method).OfType<MethodInfo>();
+            model.Mistakes.AddRange(StateConventionCheck.Findings(aggregate));
+            model.Mistakes.AddRange(UncalledFolds.Findings(aggregate));
+            model.Mistakes.AddRange(StaticTemplates.Findings(aggregate.StateType, handlers));
+        }
+        model.Mistakes.AddRange(model.Skipped.Findings(model.Bindings.ToDictionary(each => each.CommandType), model.IsPartial));
+    }
+
+    private bool IsUntaken(Type type) => model.Aggregates.Count > 0 && model.FoundEvents.Contains(type) && model.ChangesState(type)
+        && !model.LooseEvents.Contains(type) && !model.Aggregates.Any(aggregate => aggregate.Knows(type));
 
     private void CheckCircles()
     {
@@ -48,12 +74,10 @@ internal sealed class ModelCheck(IReadOnlyCollection<AggregateModel> aggregates,
         if (parameter == typeof(object) || _read.Any(type => aggregate.Calls(parameter, type)))
             return;
         var finding = $"The methods of '{aggregate.StateType}' that take '{parameter}' can never be called: {Why(parameter)}";
-        if (upcasts.ContainsKey(parameter) ? !aggregate.Knows(ReadAs(parameter)) : !EventTypes.IsNamed(parameter))
+        if (upcasts.ContainsKey(parameter) ? !aggregate.Knows(model.ReadAs(parameter)) : !EventTypes.IsNamed(parameter))
             throw new DaybookException(ErrorCode.InvalidArgument, finding);
-        warnings.Add(finding);
+        model.Warnings.Add(finding);
     }
-
-    private Type ReadAs(Type type) => upcasts.TryGetValue(type, out var next) && next != type ? ReadAs(next) : type;
 
     private string Why(Type parameter)
     {

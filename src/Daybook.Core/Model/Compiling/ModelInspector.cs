@@ -11,23 +11,29 @@ internal static class ModelInspector
     /// <summary>Adds all event types, handlers and preparations of an assembly.</summary>
     public static void AddAssembly(this BookModelBuilder model, Assembly assembly)
     {
+        var mistakes = new ModelMistakes();
+        model.Unregistered.Scanned.Add(assembly);
+        model.FoundEvents.UnionWith(EventTypes.In(assembly));
         foreach (var type in EventTypes.In(assembly))
-            model.AddEvent(type);
-        AddHandlers(model, HandlerFinder.In(assembly));
-        Array.ForEach(HandlerFinder.QueriesIn(assembly.GetTypes().Where(EventTypes.IsVisible)), model.AddHandler);
+            mistakes.Collect(() => model.AddEvent(type));
+        AddHandlers(model, HandlerFinder.In(assembly, mistakes), mistakes);
+        mistakes.Collect(() => Array.ForEach(HandlerFinder.QueriesIn(assembly.GetTypes().Where(EventTypes.IsVisible)), model.AddHandler));
         foreach (var preparation in Preparations.In(assembly))
-            model.AddPreparation(preparation);
+            mistakes.Collect(() => model.AddPreparation(preparation));
+        mistakes.ThrowIfAny();
     }
 
     /// <summary>Adds the handlers of one class.</summary>
     public static void AddHandlers(this BookModelBuilder model, Type handlers)
     {
-        var found = HandlerFinder.In(handlers);
+        var mistakes = new ModelMistakes();
+        var found = HandlerFinder.In(handlers, mistakes);
         var queries = HandlerFinder.QueriesIn(StoredMembers.Hierarchy(handlers));
         Array.ForEach(queries, model.AddHandler);
         if (found.Certain.Length + found.Possible.Length + queries.Length == 0)
-            model.Warnings.Add(HandlerFinder.NoneIn(handlers));
-        AddHandlers(model, found);
+            model.Mistakes.Add($"{HandlerFinder.NoneIn(handlers)} Add one, or do not register the class.");
+        AddHandlers(model, found, mistakes);
+        mistakes.ThrowIfAny();
     }
 
     /// <summary>Adds a handler; one that was added before changes nothing.</summary>
@@ -40,7 +46,7 @@ internal static class ModelInspector
 
     /// <summary>Adds a handler that was written in another form than a method.</summary>
     public static void AddHandler(this BookModelBuilder model, HandlerCode code) =>
-        model.AddHandler(new HandlerCompiler(model.AddAggregate, model.Warnings.Add).Compile(code), code, code.Source.DeclaringType);
+        model.AddHandler(new HandlerCompiler(model.AddAggregate, model.Mistakes.Add).Compile(code), code, code.Source.DeclaringType);
 
     /// <summary>Adds an aggregate with the events that its state folds; one that was added before changes nothing.</summary>
     public static AggregateModel AddAggregate(this BookModelBuilder model, Type state)
@@ -55,36 +61,43 @@ internal static class ModelInspector
     }
 
     /// <summary>Adds the certain handlers, and the possible ones that can be used and whose commands have no certain handler.</summary>
-    private static void AddHandlers(BookModelBuilder model, FoundHandlers found)
+    private static void AddHandlers(BookModelBuilder model, FoundHandlers found, ModelMistakes mistakes)
     {
         foreach (var method in found.Certain)
-            model.AddHandler(method);
-        var handled = found.Certain.Select(method => method.GetParameters()[0].ParameterType).ToHashSet();
+            mistakes.Collect(() => model.AddHandler(method));
+        var handled = found.Certain.Select(method => method.GetParameters().FirstOrDefault()?.ParameterType).ToHashSet();
         foreach (var (method, refusal) in found.Possible)
         {
-            if (method.GetParameters() is not [{ ParameterType: var command }, .. var others] || handled.Contains(command)
-                || (others is [] && !HandlerReturn.AreEvents(method.ReturnType)))
+            if (method.GetParameters() is not [{ ParameterType: var command }, .. var others]
+                || (others is [] && !HandlerReturn.AreEvents(method.ReturnType) && !HandlerFinder.Decides(method)))
                 continue;
-            if (HandlerFinder.ReturnsEvents(method) && model.Bindings.Any(other => other.CommandType == command && !other.ReturnsEvents))
-                continue;
-            if (refusal is null && HandlerFinder.ReturnsEvents(method))
-                model.AddHandler(method);
-            else if ((refusal ?? TryAddHandler(model, method, command)) is { } why)
-                model.Warnings.LeaveOut(command, why);
+            var returnsEvents = HandlerFinder.ReturnsEvents(method);
+            if (handled.Contains(command)
+                || (returnsEvents && model.Bindings.Any(each => each.CommandType == command && !each.ReturnsEvents)))
+            {
+                if (refusal is null && (returnsEvents || HandlerIntent.IsDeclared(method)))
+                    model.Skipped.AddOverruled(method, command);
+            }
+            else if (refusal is not null)
+            {
+                model.Skipped.AddUnusable(method, command, refusal);
+            }
+            else
+            {
+                mistakes.Collect(() => AddPossible(model, method, command, isCertain: returnsEvents));
+            }
         }
     }
 
-    /// <returns>Why the method cannot be a handler; null when it was added.</returns>
-    private static string? TryAddHandler(BookModelBuilder model, MethodInfo method, Type command)
+    private static void AddPossible(BookModelBuilder model, MethodInfo method, Type command, bool isCertain)
     {
         try
         {
             model.AddHandler(method);
-            return null;
         }
-        catch (DaybookException e) when (!model.Commands.Contains(command)) // two usable handlers of one command stay an error
+        catch (DaybookException e) when (!isCertain && !model.Commands.Contains(command)) // two usable handlers stay an error
         {
-            return e.Message;
+            model.Skipped.AddUnusable(method, command, e.Message);
         }
     }
 

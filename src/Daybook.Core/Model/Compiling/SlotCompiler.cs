@@ -16,20 +16,21 @@ internal static class SlotCompiler<TOwner>
     /// <summary>The slot for one aggregate.</summary>
     /// <exception cref="DaybookException">The type of a property has no text that distinguishes its values; the message names
     /// it.</exception>
-    /// <remarks>With <paramref name="warn"/>, a type whose text is only in doubt is accepted.</remarks>
-    public static KeyedSlot<TOwner> Single(PropertyInfo property, AggregateModel model, bool required, Action<string>? warn = null) =>
-        Call(s_one.MakeGenericMethod(property.PropertyType), property, model, required, warn);
+    /// <remarks>With <paramref name="refuse"/>, a type whose text is only in doubt is reported there, unless it is trusted.</remarks>
+    public static KeyedSlot<TOwner> Single(PropertyInfo property, AggregateModel model, bool required, Action<string>? refuse = null) =>
+        Call(s_one.MakeGenericMethod(property.PropertyType), property, model, required, refuse);
 
     /// <summary>The slot for one aggregate whose key is made of one property or several.</summary>
     /// <inheritdoc cref="Single"/>
-    public static KeyedSlot<TOwner> Joined(PropertyInfo[] properties, AggregateModel model, bool required, Action<string>? warn = null) =>
-        KeyedSlot<TOwner>.Joined([.. properties.Select(property => Single(property, model, required, warn))], model, required);
+    public static KeyedSlot<TOwner> Joined(
+        PropertyInfo[] properties, AggregateModel model, bool required, Action<string>? refuse = null) =>
+        KeyedSlot<TOwner>.Joined([.. properties.Select(property => Single(property, model, required, refuse))], model, required);
 
     /// <summary>The slot for a dictionary of aggregates.</summary>
     /// <inheritdoc cref="Single"/>
     public static KeyedSlot<TOwner> Many(
-        PropertyInfo property, Type key, Type state, AggregateModel model, bool required, Action<string>? warn = null) =>
-        Call(s_many.MakeGenericMethod(key, state), property, model, required, warn);
+        PropertyInfo property, Type key, Type state, AggregateModel model, bool required, Action<string>? refuse = null) =>
+        Call(s_many.MakeGenericMethod(key, state), property, model, required, refuse);
 
     private static KeyedSlot<TOwner> One<TKey>(PropertyInfo property, AggregateModel model, bool required) =>
         KeyedSlot<TOwner>.Single(property.Name, Getter<TKey?>(property), model, required);
@@ -49,16 +50,26 @@ internal static class SlotCompiler<TOwner>
             .Compile();
     }
 
+    private static string CodeOf(Type type) => CodeOrigin.DefinitionOf(type).FullName!.Split('`')[0].Replace('+', '.')
+        + (type.IsGenericType ? $"<{new string(',', type.GenericTypeArguments.Length - 1)}>" : "");
+
+    private static bool IsTrusted(Type key) => new[] { typeof(TOwner).Assembly, key.Assembly }
+        .SelectMany(assembly => assembly.GetCustomAttributes<TrustedKeyAttribute>())
+        .Any(trusted => trusted.Type == key || trusted.Type == CodeOrigin.DefinitionOf(key));
+
     private static KeyedSlot<TOwner> Call(MethodInfo method, PropertyInfo property, AggregateModel model, bool required,
-        Action<string>? warn)
+        Action<string>? refuse)
     {
         try
         {
             var key = method.GetGenericArguments()[0];
-            if (warn is null)
+            var type = Nullable.GetUnderlyingType(key) ?? key;
+            if (refuse is null)
                 KeyInspector.Check(key);
-            else if (KeyInspector.Declared(key).Doubt is { } doubt)
-                warn($"Make sure that equal keys of type '{key}' have one text and different keys have different texts: {doubt}.");
+            else if (KeyInspector.Declared(key).Doubt is { } doubt && !IsTrusted(type))
+                refuse($"Keys of type '{type}' may name the wrong stream: {doubt}. If equal keys have one text and different keys have " +
+                    $"different texts, add [assembly: TrustedKey(typeof({CodeOf(type)}))] to the command's project, which keeps the " +
+                    "names of stored streams. Otherwise use a string, a Guid, a number or a positional record of those.");
             return (KeyedSlot<TOwner>)method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [property, model, required], null)!;
         }
         catch (DaybookException e)

@@ -12,10 +12,18 @@ namespace Daybook.Core.Model;
 internal sealed record Misspelling(string Kind, string Name, string Meant, bool IsCertain)
 {
     public static Misspelling? OfCategory(BookModel model, string name) =>
-        Of("category", name, model.Aggregates.Select(each => (each.Category, each.StateType)));
+        model.RawNames.Contains(name) ? null : Of("category", name, model.Aggregates.Select(each => (each.Category, each.StateType)));
 
     public static Misspelling? OfEventType(BookModel model, string name) =>
-        model.Codec.IsIgnored(name) ? null : Of("event type", name, model.Codec.Registered.Types.Select(each => (each.Key, each.Value)));
+        model.Codec.IsIgnored(name) || model.RawNames.Contains(name) ? null
+            : Of("event type", name, model.Codec.Registered.Types.Select(each => (each.Key, each.Value)));
+
+    /// <summary>The error for a name that no stored data has.</summary>
+    /// <param name="user">What has the name, such as "A filter".</param>
+    /// <param name="also">What else a correction needs, starting with a comma.</param>
+    public string Refusal(string user, string also = "") =>
+        $"{user} names the {Kind} '{Name}', which the book does not have. Use its stored name, '{Meant}'{also}. If raw appends will use " +
+        $"'{Name}', declare it with AddRawName(\"{Name}\").";
 
     /// <returns>Null if the name is registered, or like none that is.</returns>
     public static Misspelling? Of(string kind, string name, IEnumerable<(string Name, Type Class)> registered)
@@ -32,7 +40,7 @@ internal sealed record Misspelling(string Kind, string Name, string Meant, bool 
 }
 
 /// <summary>Reports names that select nothing. Raw streams, their events and subscriptions need no registration and may appear later, so
-/// only a certain mistake is an error. Any other is logged once.</summary>
+/// only a name that resembles a registered one is an error. Any other is logged once.</summary>
 internal sealed partial class UnknownNames(InjectedObjects objects)
 {
     private const int MostNames = 100;
@@ -52,12 +60,11 @@ internal sealed partial class UnknownNames(InjectedObjects objects)
     /// <param name="user">What has the name, such as "A filter".</param>
     /// <param name="mistake">A name that no stored data has.</param>
     /// <param name="mayFail">False if the caller must continue.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the mistake is certain.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>.</exception>
     public void Report(string user, Misspelling mistake, bool mayFail = true)
     {
-        if (mayFail && mistake.IsCertain)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"{user} names the {mistake.Kind} '{mistake.Name}', which the book does not have. Use its stored name, '{mistake.Meant}'.");
+        if (mayFail)
+            throw new DaybookException(ErrorCode.InvalidArgument, mistake.Refusal(user));
         Warn(user, mistake.Kind, mistake.Name, $"Did you mean '{mistake.Meant}'?");
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Daybook.Diagnostics;
 
 namespace Daybook.Core.Model;
 
@@ -47,6 +48,8 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
         binding.ValidatedBy = [];
         foreach (var method in _declarer.GetMethods(Public).Where(IsHook).OrderBy(method => method.Name, StringComparer.Ordinal))
             AddHook(method);
+        if (TypeReflection.IsSupported)
+            CheckUncalled();
         CheckMarks();
         foreach (var parameter in handler.GetParameters().Skip(1).Where(IsKeyedByName))
             CheckKey(parameter);
@@ -70,7 +73,7 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
         else if (Concerns(method))
             report($"Wolverine would call {name} for {Name}, but Daybook does not. Only a synchronous, static Validate or Before is " +
                 "called, with arguments of the handler; it returns a Decision, ProblemDetails, messages or nothing. Load data with " +
-                "IPrepare, and do later work in a reaction. If the method is a helper, rename it or make it private.");
+                "IPrepare, and do later work in a reaction. If the method is a helper, rename it, or make it private and call it.");
     }
 
     private void Add(Validation validation, string member, bool isFirst)
@@ -90,6 +93,22 @@ internal sealed class HandlerConventions(CommandBinding binding, MethodInfo hand
         var isOfValue = !method.IsStatic
             && (_declarer == binding.CommandType || binding.Aggregates.Any(each => each.StateType == _declarer));
         return !isOfValue && !isOfAnother && (binding.ReturnsEvents || binding.Aggregates.Any(each => taken.Contains(each.StateType)));
+    }
+
+    /// <summary>Finds a validation that is not public, or whose name is misspelled.</summary>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    private void CheckUncalled()
+    {
+        var suspects = StoredMembers.Hierarchy(_declarer).SelectMany(type => type.GetMethods(CodeDigest.Declared))
+            .Where(method => method.Name is "Validate" or "Before" or "ValidateAsync" or "BeforeAsync" ? !method.IsPublic
+                : method.IsStatic && Spelling.AreSimilar(method.Name, "Validate"));
+        foreach (var method in suspects.Where(each => Concerns(each) || (each.IsStatic && Validations.Bind(each, handler) is not null)))
+        {
+            if (!Callers.Exist(method, _declarer))
+                report($"{_declarer.Name}.{method.Name} is never called, so it does not check the command. Make it a public static " +
+                    "method named Validate, call it from the handler, or remove it.");
+        }
     }
 
     private void CheckMarks()

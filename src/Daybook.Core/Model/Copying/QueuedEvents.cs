@@ -15,6 +15,9 @@ internal sealed class QueuedEvents(FieldInfo[][] paths)
     /// <summary>A queue can be in a helper object of the state.</summary>
     private const int MostDepth = 3;
 
+    /// <summary>Whether one of the queues is part of the stored state.</summary>
+    public bool AreStored { get; } = Array.Exists(paths, path => !Array.Exists(path, IsIgnored));
+
     /// <returns>Null if the state has no such member.</returns>
     public static QueuedEvents? Of(Type state) => PathsOf(state, isIgnored: false, depth: 1).ToArray() is [_, ..] paths ? new(paths) : null;
 

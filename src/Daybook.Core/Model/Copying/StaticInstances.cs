@@ -29,7 +29,7 @@ internal sealed class StaticInstances(Type type, FieldInfo[] sources)
     public static StaticInstances? Of(Type type, Type state) => SourcesOf(type, state) is [_, ..] sources ? new(type, sources) : null;
 
     /// <summary>The static fields that can hold an object of a type.</summary>
-    public static FieldInfo[] SourcesOf(Type type, Type state)
+    private static FieldInfo[] SourcesOf(Type type, Type state)
     {
         if (!type.IsClass || type.IsArray || type.ContainsGenericParameters || CodeOrigin.HasGeneratedName(type))
             return [];

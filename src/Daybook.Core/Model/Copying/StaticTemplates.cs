@@ -1,8 +1,5 @@
-using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using System.Reflection.Emit;
-using System.Runtime.CompilerServices;
 
 namespace Daybook.Core.Model;
 
@@ -13,44 +10,20 @@ namespace Daybook.Core.Model;
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class StaticTemplates
 {
-    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance
-        | BindingFlags.DeclaredOnly;
-
-    /// <summary>For each state, which classes it may change. The keys are weak, so that a plugin can be unloaded.</summary>
-    private static readonly ConditionalWeakTable<Type, ConcurrentDictionary<Type, bool>> s_changed = [];
-
-    /// <summary>Whether a class has one static instance, and a method of the state may change an object of that class.</summary>
-    private static bool IsTemplate(Type type, FieldInfo[] sources, Type state)
+    /// <summary>Each finding is a sentence with its remedy.</summary>
+    /// <param name="state">The state type.</param>
+    /// <param name="handlers">The handlers that take it. Their copies of the state share its static instances.</param>
+    public static IEnumerable<string> Findings(Type state, IEnumerable<MethodBase> handlers)
     {
-        var isSingle = sources is [var only] && only.FieldType == type;
-        if (!isSingle || type == state || KnownTypes.IsOfFramework(type))
-            return false;
-        return s_changed.GetOrCreateValue(state).GetOrAdd(type, MayBeChangedBy, state);
+        var origin = new CodeOrigin();
+        if (!origin.IsOwn(state) || new ImmutableTypes().IsShared(state))
+            return [];
+        var own = StoredMembers.Hierarchy(state).Where(origin.IsOwn)
+            .SelectMany(type => type.GetMembers(CodeDigest.Declared)).OfType<MethodBase>()
+            .Where(method => method is not ConstructorInfo { IsStatic: true });
+        return
+            from source in new StaticFlow(origin, [state, .. DeclaredParts.Of(state)]).ChangedBy([.. own, .. handlers])
+            select $"'{state}' holds {source.DeclaringType!.Name}.{StoredMembers.NameOf(source)}, and its code or a handler changes that " +
+                "object, which all aggregates share. Give each state a new object, or make that class immutable.";
     }
-
-    /// <summary>A warning for each template among the parts of a state.</summary>
-    public static IEnumerable<string> Findings(Type state) =>
-        from part in DeclaredParts.Of(state)
-        let sources = StaticInstances.SourcesOf(part, state)
-        where IsTemplate(part, sources, state)
-        select $"'{state}' may change {sources[0].DeclaringType!.Name}.{StoredMembers.NameOf(sources[0])}, which all aggregates " +
-            $"share. Start from a new {part.Name}, or make that class immutable.";
-
-    private static bool MayBeChangedBy(Type type, Type state)
-    {
-        var immutable = new ImmutableTypes();
-        return !immutable.IsShared(type) && StoredMembers.Hierarchy(state).Where(each => !KnownTypes.IsOfFramework(each))
-            .SelectMany(each => each.GetMethods(Declared)).Any(method => MayChange(method, type, immutable));
-    }
-
-    private static bool MayChange(MethodInfo method, Type type, ImmutableTypes immutable) => CodeReader.Read(method).Any(instruction =>
-        CodeReader.OpCodeOf(instruction) is { OperandType: OperandType.InlineField or OperandType.InlineMethod } code
-        && CodeReader.TryResolve(method, instruction) is { DeclaringType: { } owner } member
-        && owner.IsAssignableFrom(type) && !KnownTypes.IsOfFramework(owner)
-        && member switch
-        {
-            FieldInfo { IsStatic: false } field => code != OpCodes.Ldfld || !immutable.NeedsNoCopy(field.FieldType),
-            MethodInfo { IsStatic: false } called => called.ReturnType == typeof(void) || !immutable.NeedsNoCopy(called.ReturnType),
-            _ => false,
-        });
 }

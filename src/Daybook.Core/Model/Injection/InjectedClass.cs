@@ -8,7 +8,7 @@ namespace Daybook.Core.Model;
 /// <summary>A class of the application whose object the book makes: a projection, a reaction, a behaviour, a preparation.</summary>
 /// <param name="Type">The class.</param>
 /// <param name="Own">The container that supplies what its constructor needs, in place of the host's; null for that.</param>
-/// <param name="IsScoped">Whether each use gets a new object, in a scope of its own.</param>
+/// <param name="IsScoped">Whether each use gets a new object, in the scope of its command or event.</param>
 internal sealed record InjectedClass(
     [param: DynamicallyAccessedMembers(InjectedClass.Needed)] [property: DynamicallyAccessedMembers(InjectedClass.Needed)] Type Type,
     IServiceProvider? Own = null, bool IsScoped = false)
@@ -23,6 +23,11 @@ internal sealed record InjectedClass(
     /// reason.</exception>
     public object Make(IServiceProvider? services, OwnedObjects owner)
     {
+        if (!IsScoped && (Own ?? services) is { } root && ScopedServices.NeededBy(Type, root, owner.Logger) is { } scoped)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{Type.Name} cannot be created: it is a singleton, so all commands and events would share the scoped service " +
+                $"'{scoped}'. Pass ServiceLifetime.Scoped to AddBehavior, AddPreparation or AddReaction. In a projection or plugin, " +
+                "take an IServiceScopeFactory instead.");
         var (made, isOurs) = MakeFrom(Own ?? services, isForOneUse: false);
         return isOurs ? owner.Own(made) : made;
     }
@@ -39,7 +44,9 @@ internal sealed record InjectedClass(
         return await UseOnceAsync(scope.ServiceProvider, logger, use).ConfigureAwait(false);
     }
 
-    private async ValueTask<T> UseOnceAsync<T>(IServiceProvider? services, ILogger logger, Func<object, ValueTask<T>> use)
+    /// <summary>Calls a new object in a scope that the caller owns.</summary>
+    /// <inheritdoc cref="UseNewAsync" path="/exception"/>
+    public async ValueTask<T> UseOnceAsync<T>(IServiceProvider? services, ILogger logger, Func<object, ValueTask<T>> use)
     {
         var (made, isOurs) = MakeFrom(services, isForOneUse: true);
         try

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -10,7 +11,7 @@ namespace Daybook.Core.Model;
 /// are kept as long as its container.</summary>
 /// <param name="services">The host's container; null when there is none.</param>
 /// <param name="logging">Where their failures are logged; null for the container's log.</param>
-internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory? logging = null)
+internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory? logging = null) : IInjectedObjects
 {
     private readonly ConditionalWeakTable<object, Singletons> _made = [];
 
@@ -22,9 +23,8 @@ internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory
         (logging ?? services?.GetService(typeof(ILoggerFactory)) as ILoggerFactory)?.CreateSafeLogger("Daybook.Book")
         ?? NullLogger.Instance;
 
-    /// <summary>Calls the object of a class; a new one each time if the class is scoped.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be made;
-    /// the message names the class and the reason.</exception>
+    public CommandScope BeginCommand() => new(this, services?.CreateAsyncScope());
+
     public ValueTask<T> UseAsync<T>(InjectedClass injected, Func<object, ValueTask<T>> use) =>
         injected.IsScoped ? injected.UseNewAsync(services, Logger, use) : use(Of(injected));
 
@@ -37,11 +37,16 @@ internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory
     /// the message names the class and the reason.</exception>
     public void MakeAll(IEnumerable<InjectedClass> classes)
     {
+        var mistakes = new ModelMistakes();
         foreach (var injected in classes)
         {
-            if (UseAsync(injected, static _ => ValueTask.FromResult(true)).AsTask() is { IsFaulted: true } failed)
-                failed.GetAwaiter().GetResult();
+            mistakes.Collect(() =>
+            {
+                if (UseAsync(injected, static _ => ValueTask.FromResult(true)).AsTask() is { IsFaulted: true } failed)
+                    failed.GetAwaiter().GetResult();
+            });
         }
+        mistakes.ThrowIfAny();
     }
 
     private object Of(InjectedClass injected)

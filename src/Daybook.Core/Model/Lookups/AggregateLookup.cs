@@ -88,7 +88,7 @@ internal sealed class AggregateLookup(BookNaming naming)
             var target = TargetOf(model, keys[i]);
             if (!Used.Contains(target.Stream))
                 Use(target, isFirstOfStep: Used.Count == used, isGuess);
-            if ((states[i] = (TState?)model.Form.Open(_locked.GetValueOrDefault(target.Stream))) is null)
+            if ((states[i] = (TState?)HandlerCopies.Open(model, _locked.GetValueOrDefault(target.Stream))) is null)
                 lacking ??= target.Stream;
             else if (Queued is not null)
                 model.Queues?.Collect(states[i]!, Queued);

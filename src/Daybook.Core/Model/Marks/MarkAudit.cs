@@ -23,8 +23,12 @@ internal sealed class MarkAudit
             audit.AddHandler(handler);
         foreach (var ((assembly, attribute, target), uses) in audit._uses)
         {
-            if (!model.Types.Assemblies.Contains(assembly) && MarkRules.Judge(attribute, target, uses) is { } warning)
-                model.Warnings.Add(warning);
+            if (model.Types.Assemblies.Contains(assembly) || MarkRules.Judge(attribute, target, uses) is not { } finding)
+                continue;
+            if (MarkRules.Matters(attribute))
+                model.Mistakes.Add($"{finding} {MarkRules.Removal}");
+            else
+                model.Warnings.Add(finding);
         }
     }
 

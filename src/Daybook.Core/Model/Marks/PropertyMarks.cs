@@ -8,7 +8,7 @@ namespace Daybook.Core.Model;
 /// member's name, in the type, a base class or an interface.
 /// </summary>
 /// <remarks>A <em>direct</em> mark stands on the property, on one that it overrides, or on a public constructor's parameter of exactly its
-/// name and type. 0.3.0 finds only these. So a mistake in any other mark must not keep a book from opening.</remarks>
+/// name and type. 0.3.0 finds only these, so its books ignore any other mark.</remarks>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class PropertyMarks

@@ -16,30 +16,29 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
     private readonly JsonSerializerOptions? _json = (serializer as JsonEventSerializer)?.Options;
 
     /// <summary>Refuses types of which JSON loses something. What another serializer does cannot be known.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the member and the cure.</exception>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    public void Check(IReadOnlyCollection<Type> events, IEnumerable<AggregateModel> states, IReadOnlyCollection<Type> results)
+    public void Check(IEnumerable<Type> events, IEnumerable<AggregateModel> states, IEnumerable<Type> results, ModelMistakes mistakes)
     {
         if (_json is null)
             return;
         foreach (var type in events)
-            Check("event", type, RoundTrip.Of(type, _json, isExact: true));
+            mistakes.Collect(() => Check("event", type, RoundTrip.Of(type, _json, isExact: true)));
         foreach (var state in states)
         {
             var (type, roundTrip) = (state.StateType, RoundTrip.Of(state.StateType, _json, isExact: false));
             state.IsPlainClass |= writesSnapshots && roundTrip.LosesOnReading
                 && StoredMembers.Fields(type).Any(field => StoredMembers.PropertyOf(field) is { SetMethod.IsPublic: false });
             if (state.IsPlainClass)
-                Check("state", type, RoundTrip.Of(type, ((JsonEventSerializer)serializer).WithPrivateMembers.Options, isExact: false),
-                    QueueRemedy(type));
+                mistakes.Collect(() => Check("state", type,
+                    RoundTrip.Of(type, ((JsonEventSerializer)serializer).WithPrivateMembers.Options, isExact: false), QueueRemedy(type)));
             else
-                CheckState(type, roundTrip);
+                mistakes.Collect(() => CheckState(type, roundTrip));
         }
         foreach (var type in results)
-            Check("result", type, RoundTrip.Of(type, _json, isExact: false),
+            mistakes.Collect(() => Check("result", type, RoundTrip.Of(type, _json, isExact: false),
                 " A result is stored without private members. If these belong to an aggregate, leave it as it is, and return a record " +
-                "with the values that the caller needs.");
+                "with the values that the caller needs."));
     }
 
     /// <summary>Whether values of a type are equal to what is read back, for ever.</summary>
@@ -66,8 +65,6 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
         var why = _unstored.GetValueOrDefault(type);
         if (!TypeReflection.IsSupported)
             return new SerializedStateForm(type, own, isPlainClass) { WhyUnstored = why };
-        foreach (var finding in StaticTemplates.Findings(type))
-            warnings.Add(finding);
         aggregate.KeepsIgnoredMembers = why is null && HasIgnoredMembers(type, own);
         return new CopiedStateForm(type, own, warnings.ReportLater) { WhyUnstored = why };
     }

@@ -24,7 +24,8 @@ internal sealed class ApplicationModel(string path, BookModel code)
         try
         {
             var assembly = load(path);
-            return new(path, new DaybookBuilder().UseSubjectKeys(keys).Register(model => model.AddAssembly(assembly)).BuildModel());
+            var builder = new DaybookBuilder().UseSubjectKeys(keys).Register(model => model.IsPartial = true);
+            return new(path, builder.Register(model => model.AddAssembly(assembly)).BuildModel());
         }
         catch (Exception e) when (e is FileNotFoundException or FileLoadException or BadImageFormatException or ReflectionTypeLoadException)
         {

@@ -66,6 +66,9 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         if (request.NeedsState && Absent(targets, states) is { } absent)
             return Verdict.Rejected(NotFound(absent));
         var lookup = request.HasLookups ? _lookup.Begin(targets, states, LimitOf(request)) : null;
+        var getsCopies = request.Binding is { GetsCopies: true };
+        if (getsCopies)
+            HandlerCopies.Begin();
         context.Watch.Enter(request);
         try
         {
@@ -87,6 +90,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         }
         finally
         {
+            if (getsCopies)
+                HandlerCopies.End();
             context.Watch.Leave();
             lookup?.End();
         }
@@ -216,6 +221,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
                 Widen(request, NeededWithinLimit(targets, lookup), isShared);
             else if (verdict.Kind == VerdictKind.Accepted && targets.Length > context.Limits.MaxStreams && targets[^1].IsTag)
                 NeededWithinLimit(targets, lookup);
+            if (verdict.Kind == VerdictKind.Accepted && request.Binding is { GetsCopies: true })
+                HandlerCopies.Check(targets, states, verdict.Writes);
             return verdict;
         }
         catch (ValueRejectedException e)

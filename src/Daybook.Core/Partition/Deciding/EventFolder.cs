@@ -34,6 +34,7 @@ internal sealed class EventFolder(bool checks)
             var context = new EventContext(target.Stream, new StreamVersion(version + i + 1), MetadataFor(target.Model, events[i])!);
             var emitted = Taken(target.Model.Codec, events[i], context);
             var earlier = state;
+            var isOwn = events[i] is not (TaggedEvent or EventData);
             var isFolded = isKnown && Fold(target, ref state, events[i], emitted, context, isPrivate: state != before.State);
             if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
                 (timers ??= []).Add((i, timer.Command));
@@ -42,7 +43,7 @@ internal sealed class EventFolder(bool checks)
                 target.Model.Codec.Transform.Folded(target.Model, target.Stream, earlier, state, events[i]);
             isCreated = state is not null || (isCreated && !isFolded);
             if (!isFolded) // after sealing, whose rejection of a value takes precedence
-                CheckCreation(target, emitted, ref isCreated);
+                CheckUnfolded(target, emitted, isOwn, ref isCreated);
         }
         if (timers is not null)
             target.Model.Codec.Transform.SealCommands(events, timers, target.Stream);
@@ -79,10 +80,17 @@ internal sealed class EventFolder(bool checks)
         }
     }
 
-    /// <summary>Rejects a second creation event, even in a stream whose state is not known because its first events created none.</summary>
-    private static void CheckCreation(Target target, EmittedEvent emitted, ref bool isCreated)
+    /// <summary>Rejects an event that the state has no method for, and a second creation event, even in a stream whose state is not
+    /// known because its first events created none. An event that is not the aggregate's own is raw, or changes the states of its tags.
+    /// </summary>
+    private static void CheckUnfolded(Target target, EmittedEvent emitted, bool isOwn, ref bool isCreated)
     {
         var type = emitted.Read.GetType();
+        if (isOwn && emitted.ChangesState && !target.Model.Knows(type) && !CodeOrigin.IsDaybook(type.Assembly))
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"'{target.Model.StateType}' has no Create or Apply method for '{type}', which was emitted for stream '{target.Stream}'. " +
+                "Add the method, even if it leaves this state as it is. Or mark the event type with " +
+                "[EventType(\"…\", ChangesState = false)].");
         if (!target.Model.Creates(type))
             return;
         if (isCreated && emitted.ChangesState && !target.Model.Applies(type))

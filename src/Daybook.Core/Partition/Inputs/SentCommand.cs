@@ -21,7 +21,7 @@ internal abstract class SentCommand
 
     /// <summary>Has it prepared, if its handler needs that.</summary>
     /// <returns>Its options, with what was prepared.</returns>
-    public abstract ValueTask<CommandOptions> PrepareAsync(InjectedObjects objects, CommandId id, CommandOptions options,
+    public abstract ValueTask<CommandOptions> PrepareAsync(IInjectedObjects objects, CommandId id, CommandOptions options,
         CancellationToken cancellationToken);
 
     /// <summary>Finds out which aggregates it names.</summary>
@@ -54,7 +54,7 @@ internal sealed class SentCommand<TCommand>(CommandBinding<TCommand> binding, TC
     public override object Command => command;
 
     public override ValueTask<CommandOptions> PrepareAsync(
-        InjectedObjects objects, CommandId id, CommandOptions options, CancellationToken cancellationToken) =>
+        IInjectedObjects objects, CommandId id, CommandOptions options, CancellationToken cancellationToken) =>
         binding.PrepareAsync(objects, command, id, options, cancellationToken);
 
     public override WriteRequest Request(CommandId id, CommandOptions options, ulong? fingerprint) =>

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Mistakes;
 using Daybook.Core.Tests.Upgrading;
 using Daybook.Servers;
 using Daybook.Subjects;
@@ -112,31 +113,16 @@ public sealed class IndirectMarkTests
     }
 
     [Fact]
-    public async Task Book_without_a_key_store_opens_with_a_warning()
-    {
-        await using var book = await _book.Builder().AddHandlers(typeof(Recording<Joined>)).OpenAsync(logging: _log);
-
-        Assert.IsType<Outcome.Accepted>(await book.Send(new Record<Joined>("ann", new("ann@example.org", "basic"))));
-        ExpectLogged("so values may be stored in plain text. The book has no store for the keys");
-    }
+    public void Book_without_a_key_store_does_not_open() =>
+        _book.Builder().AddHandlers(typeof(Recording<Joined>)).AssertRefused("no store for the keys");
 
     [Fact]
-    public async Task Retention_policy_is_suspended_with_a_warning()
-    {
-        await using var book = await Builder<Joined>().WithRetention(r => r.Category<Member<Joined>>(Retention.Last(1)))
-            .OpenAsync(logging: _log);
-
-        ExpectLogged("The retention policy for");
-    }
+    public void Retention_policy_fails_the_start() =>
+        Builder<Joined>().WithRetention(r => r.Category<Member<Joined>>(Retention.Last(1))).AssertRefused("cannot expire");
 
     [Fact]
-    public async Task Tag_without_a_state_is_dropped_with_a_warning()
-    {
-        await using var book = await OpenAsync<Lost>();
-
-        Assert.IsType<Outcome.Accepted>(await book.Send(new Record<Lost>("ann", new("1"))));
-        ExpectLogged("no state has the category 'nowhere'");
-    }
+    public void Tag_without_a_state_fails_the_start() =>
+        Builder<Lost>().AssertRefused("no state has the category 'nowhere'", "remove the attribute");
 
     [Fact]
     public async Task Events_without_their_tag_are_reported()

@@ -9,19 +9,19 @@ namespace Daybook.Core.Features;
 /// still count as caught up.</summary>
 internal sealed class DeclaredCategories(CheckedBook book, IEnumerable<(string Name, Type Class)> consumers) : IOpeningCheck
 {
-    /// <summary>Refuses a category that is certainly misspelled. The others only get a warning, once the book is open.</summary>
+    /// <summary>Refuses a category that resembles a registered one. The others only get a warning, once the book is open.</summary>
     public static async ValueTask RequireKnownAsync(
         BookModel model, IEnumerable<(string Name, Type Class)> consumers, StoredStreams streams, CancellationToken cancellationToken)
     {
+        var mistakes = new ModelMistakes();
         foreach (var (user, category, declared) in WithoutAggregate(model, consumers))
         {
-            if (Misspelling.OfCategory(model, category) is not { IsCertain: true } mistake || declared.Contains(mistake.Meant))
+            if (Misspelling.OfCategory(model, category) is not { } mistake || declared.Contains(mistake.Meant))
                 continue;
             if (await streams.AreEmptyAsync([category], cancellationToken).ConfigureAwait(false))
-                throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"{user} names the category '{category}', which the book does not have. Use its stored name, '{mistake.Meant}', and " +
-                    "raise the projection's Version.");
+                mistakes.Add(mistake.Refusal(user, ", and raise the projection's Version"));
         }
+        mistakes.ThrowIfAny();
     }
 
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
@@ -38,6 +38,6 @@ internal sealed class DeclaredCategories(CheckedBook book, IEnumerable<(string N
         BookModel model, IEnumerable<(string Name, Type Class)> consumers) =>
         from consumer in consumers
         let declared = consumer.Class.GetCustomAttribute<ProjectionAttribute>()?.Categories ?? []
-        from category in declared.Except(model.Aggregates.Select(each => each.Category))
+        from category in declared.Except(model.Aggregates.Select(each => each.Category)).Except(model.RawNames)
         select ($"The projection '{consumer.Name}'", category, declared);
 }

@@ -10,6 +10,9 @@ internal sealed class PersonalDataFeature : IModelFeature
     /// <summary>The keys under which personal data is encrypted; null in a book without a key store.</summary>
     public SubjectKeyRing? Keys { get; set; }
 
+    /// <summary>The types in which the source generator has found marks. Only reflection can protect them.</summary>
+    public HashSet<Type> Marked { get; } = [];
+
     public IJsonTypeInfoResolver Json => PersonalDataJson.Default;
 
     public void Describe(ExaminedTypes types) => types.Add(typeof(DataSubjectForgotten), isIdentity: true);
@@ -17,8 +20,19 @@ internal sealed class PersonalDataFeature : IModelFeature
     /// <summary>The event is always known, so that streams stay readable after the last mark is removed.</summary>
     public void AddTypes(BookModelBuilder model) => model.AddEvent(typeof(DataSubjectForgotten));
 
+    /// <summary>The commands, results and prepared values that the book stores.</summary>
+    public static IEnumerable<Type> StoredValuesOf(BookModelBuilder model) =>
+        (model.IsClient ? [] : model.Bindings).SelectMany(command => new[]
+        {
+            model.HasTimers || model.HasOutbox ? command.CommandType : null,
+            command.Result?.Type, command.Preparation?.GenericTypeArguments[1],
+        }).OfType<Type>();
+
     public void Compile(BookModelBuilder model, EventCodec codec)
     {
+        foreach (var type in TypeReflection.IsSupported ? [] : StoredValuesOf(model).Concat(model.EventTypes.Values).Intersect(Marked))
+            model.Mistakes.Add($"[PersonalData] in '{type}' has no effect in a trimmed program, because encryption requires " +
+                $"reflection. Publish the program without trimming. {MarkRules.Removal}");
         var personal = TypeReflection.IsSupported ? new PersonalCompiler(model, codec, Keys).Compile() : new(codec, [], Keys);
         foreach (var aggregate in model.Aggregates)
         {
@@ -43,12 +57,9 @@ internal sealed record KeyDependency : FoldDependency
     public KeyDependency(List<PersonalType> folded)
         : base("holds personal data, which must not be stored outside of events")
     {
-        HasDirectMark = folded.Exists(type => type.HasDirectMark);
         NeedsLocalFold = folded.Exists(type => type.SubjectCategories.Length > 0); // see StateSubjects
         IsSubject = folded.Exists(type => type.SubjectCategories.Length == 0 || type.HasIndirectSubject);
     }
-
-    public bool HasDirectMark { get; }
 
     /// <summary>Whether some of that data belongs to the aggregate because its event names no subject.</summary>
     public bool IsSubject { get; }
@@ -69,9 +80,6 @@ internal static class PersonalDataExtensions
 
         /// <summary>Whether some of its events name their subjects.</summary>
         public bool NamesSubjects => aggregate.Dependency is KeyDependency { NeedsLocalFold: true };
-
-        /// <summary>Whether it holds personal data for 0.3.0 too.</summary>
-        public bool HoldsDirectlyMarkedData => aggregate.Dependency is KeyDependency { HasDirectMark: true };
     }
 }
 

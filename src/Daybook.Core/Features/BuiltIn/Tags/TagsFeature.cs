@@ -28,7 +28,7 @@ internal sealed class TagsFeature : IModelFeature
         {
             foreach (var tag in TagsOf(model, type))
             {
-                Leniently(model, type, tag, () =>
+                Checked(model, type, tag, () =>
                 {
                     var reader = tag.ReaderFor(AggregateOf(model, type, tag.Category));
                     readers[type] = [.. readers.GetValueOrDefault(type, []), reader];
@@ -52,7 +52,7 @@ internal sealed class TagsFeature : IModelFeature
     /// <summary>Whether an event type has a direct tag. An indirect one gives way to personal data that it would expose.</summary>
     public bool IsShared(BookModelBuilder model, Type @event) => Array.Exists(TagsOf(model, @event), tag => !tag.IsIndirect);
 
-    private static void Leniently(BookModelBuilder model, Type type, DeclaredTag tag, Action use)
+    private static void Checked(BookModelBuilder model, Type type, DeclaredTag tag, Action use)
     {
         try
         {
@@ -62,7 +62,8 @@ internal sealed class TagsFeature : IModelFeature
         }
         catch (DaybookException e) when (tag.IsIndirect)
         {
-            model.Warnings.Add($"The [Tag] '{tag.Category}' that '{type}' inherits or has on a constructor has no effect. {e.Message}");
+            model.Mistakes.Add($"The [Tag] '{tag.Category}' that '{type}' inherits or has on a constructor has no effect. {e.Message} " +
+                MarkRules.Removal);
         }
     }
 
@@ -88,7 +89,7 @@ internal sealed class TagsFeature : IModelFeature
         {
             foreach (var (type, tag) in types.SelectMany(type => TagsOf(model, type).Select(tag => (type, tag))))
             {
-                Leniently(model, type, tag, () =>
+                Checked(model, type, tag, () =>
                 {
                     if (!model.Aggregates.Any(aggregate => aggregate.Category == tag.Category)
                         && TagInspector.StateOf(type, tag.Category) is { } state)

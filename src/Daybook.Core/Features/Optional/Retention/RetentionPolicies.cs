@@ -54,23 +54,24 @@ public sealed class RetentionPolicies : IPeriodicSettings
     /// book, or whose state could not be kept without its events.</exception>
     internal RetentionRules? For(BookModel model)
     {
-        var unknown = _policies.Keys.FirstOrDefault(type => model.Aggregates.All(aggregate => aggregate.StateType != type));
-        if (unknown is not null)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"A retention policy is for '{unknown}', which is no aggregate of this book. Add it with AddAggregate<T>, or a handler " +
-                "that takes it.");
-        var personal = _policies.FirstOrDefault(policy =>
-            policy.Value != Retention.Forever && model.Aggregate(policy.Key).HoldsDirectlyMarkedData).Key;
-        if (personal is not null)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The events of '{personal}' cannot expire: they hold personal data, so its state is not stored separately from them. " +
-                "Remove the policy.");
-        var expiring = _policies.Where(policy => policy.Value != Retention.Forever).ToList();
-        foreach (var (state, _) in expiring.Where(policy => model.Aggregate(policy.Key).HoldsPersonalData))
-            model.Warnings.Add($"The retention policy for '{state}' has no effect: its events inherit a [PersonalData] mark or have one " +
-                "on a constructor, so its state is not stored separately from them. Remove the policy or the mark.");
-        var limited = expiring.Where(policy => !model.Aggregate(policy.Key).HoldsPersonalData)
+        var mistakes = new ModelMistakes();
+        mistakes.AddRange(_policies.Select(policy => MistakeIn(policy.Key, policy.Value, model)).OfType<string>());
+        mistakes.ThrowIfAny();
+        var limited = _policies.Where(policy => policy.Value != Retention.Forever)
             .ToDictionary(policy => model.Aggregate(policy.Key).Category, policy => policy.Value);
         return limited.Count > 0 ? new RetentionRules(limited, Every) { WaitsForSubscriptions = _waitsForSubscriptions } : null;
+    }
+
+    private static string? MistakeIn(Type state, Retention keep, BookModel model)
+    {
+        if (model.Aggregates.FirstOrDefault(each => each.StateType == state) is not { } aggregate)
+            return $"A retention policy is for '{state}', which is no aggregate of this book. Add it with AddAggregate<T>, or a handler " +
+                "that takes it.";
+        var obstacle = aggregate.HoldsPersonalData ? "they hold personal data, so its state is not stored separately from them"
+            : aggregate.Category.Contains('/', StringComparison.Ordinal) ? $"its category '{aggregate.Category}' contains a '/'"
+            : aggregate.NestedCategories is [var nested, ..] ? $"those of the category '{nested}' would expire with them"
+            : null;
+        return keep == Retention.Forever || obstacle is null ? null
+            : $"The events of '{state}' cannot expire: {obstacle}. Remove the policy.";
     }
 }

@@ -48,6 +48,9 @@ internal enum MarkPlace
 /// <summary>Decides whether an attribute of Daybook takes effect. The analyzer compiles this file too.</summary>
 internal static class MarkRules
 {
+    /// <summary>The remedy that always keeps a stored book readable.</summary>
+    public const string Removal = "Or remove the attribute, which leaves the book working as it did.";
+
     private const string Personal = "PersonalDataAttribute";
 
     /// <param name="attribute">The name of the attribute's class.</param>
@@ -62,6 +65,10 @@ internal static class MarkRules
             : uses.Count == 0 || uses.Any(use => TakesEffect(attribute, use.Place, use.Role)) ? null : AdviceFor(attribute);
         return advice is null ? null : $"[{attribute.Replace("Attribute", "")}] on '{target}' has no effect. {advice}.";
     }
+
+    /// <summary>Whether results can be wrong if an attribute has no effect, so that the book must not open.</summary>
+    public static bool Matters(string attribute) => attribute is Personal or "DataSubjectAttribute" or "TagAttribute" or "UniqueAttribute"
+        or "AggregateAttribute" or "InternalCommandAttribute" or "KeyedByAttribute" or "FixedKeyAttribute" or "PreparedAttribute";
 
     /// <summary>The role of the types that a member holds.</summary>
     public static MarkRole RoleInside(MarkRole owner, bool isPersonal) => owner switch
@@ -98,7 +105,7 @@ internal static class MarkRules
             "InternalCommandAttribute" => role == MarkRole.Command && isOnType,
             "ProjectionAttribute" or "ReactionAttribute" => role == MarkRole.Service && place == MarkPlace.Type,
             "AuthorizesAttribute" or "ReceivesEngineEventsAttribute" => role == MarkRole.Service && isOnType,
-            "DaybookEditionAttribute" => place == MarkPlace.Type, // any class may hold handlers or nested types
+            "DaybookEditionAttribute" or "DaybookHandlerAttribute" => place == MarkPlace.Type, // any class may hold handlers or nested types
             "KeyedByAttribute" or "FixedKeyAttribute" => place == MarkPlace.StateParameter,
             "PreparedAttribute" => place == MarkPlace.PreparedParameter,
             _ => false,

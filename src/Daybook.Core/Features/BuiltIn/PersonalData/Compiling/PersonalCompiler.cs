@@ -7,8 +7,8 @@ using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Finds the personal members of events, commands, results and prepared values. If the marks of a type cannot be used, its direct
-/// ones alone are tried, and the others get a warning (<see cref="PropertyMarks"/>).</summary>
+/// <summary>Finds the personal members of events, commands, results and prepared values. Each type whose marks cannot be used
+/// is a mistake of the model.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec, SubjectKeyRing? keys)
@@ -20,9 +20,9 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
     /// <summary>Marks take effect only with the JSON serializer.</summary>
     private JsonSerializerOptions Json => ((JsonEventSerializer)codec.Serializer).Options;
 
-    private PersonalTypes Types => new(Json, codec.Reserved, model.Warnings.Add);
+    private PersonalTypes Types => new(Json, codec.Reserved, model.Warnings.Add, model.Mistakes.Add);
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a direct mark would not protect its member.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a mark would not protect its member.</exception>
     public PersonalEvents Compile()
     {
         foreach (var state in model.Types.Without(model.Aggregates.Select(aggregate => aggregate.StateType)))
@@ -30,7 +30,7 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
         foreach (var type in model.Types.Without(model.EventTypes.Values))
             _marks.CheckMembers(type);
         PersonalType[] events =
-            [.. model.EventTypes.Select(e => Leniently(e.Value, directOnly => EventOf(e.Value, e.Key, directOnly))).OfType<PersonalType>()];
+            [.. model.EventTypes.Select(e => Checked(e.Value, directOnly => EventOf(e.Value, e.Key, directOnly))).OfType<PersonalType>()];
         return new PersonalEvents(codec, events, keys)
         {
             Values = CanProtectValues() ? ValuesOf(model.Bindings, events.Length > 0) : null,
@@ -42,7 +42,9 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
     public static JsonPropertyInfo? StoredAs(PropertyInfo property, JsonTypeInfo info) => info.Properties.FirstOrDefault(
         stored => stored.ClrName().Equals(property.Name, StringComparison.OrdinalIgnoreCase)) is { Get: not null } found ? found : null;
 
-    private PersonalType? Leniently(Type type, Func<bool, PersonalType?> compile)
+    /// <summary>A mistake in a direct mark is thrown. Earlier releases accepted the others, so their books may lack that mark's effect.
+    /// </summary>
+    private PersonalType? Checked(Type type, Func<bool, PersonalType?> compile)
     {
         try
         {
@@ -51,8 +53,8 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
         catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
         {
             var direct = model.Types.Has(type) && EventTypes.IsEvent(type) ? null : compile(true);
-            model.Warnings.Add($"The [PersonalData] and [DataSubject] marks that '{type}' inherits or has on a constructor have no " +
-                $"effect, so values may be stored in plain text. {e.Message}");
+            model.Mistakes.Add($"The [PersonalData] and [DataSubject] marks that '{type}' inherits or has on a constructor have no " +
+                $"effect, so values would be stored in plain text. {e.Message} {MarkRules.Removal}");
             return direct;
         }
     }
@@ -63,21 +65,18 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
             return null;
         var personal = Types.OfEvent(type, name, directOnly);
         if (model.Types.Has(type)) // the source generator refuses the marks that are direct for it
-            personal = personal with { HasDirectMark = false, Members = [.. personal.Members.Select(m => m with { IsDirect = false })] };
-        return keys is null && !personal.HasDirectMark ? throw new DaybookException(ErrorCode.InvalidArgument, NoKeys) : personal;
+            personal = personal with { Members = [.. personal.Members.Select(m => m with { IsDirect = false })] };
+        return personal;
     }
 
     private bool CanProtectValues()
     {
         if (keys is not null && codec.Serializer is JsonEventSerializer)
             return true;
-        var stored = model.Bindings.SelectMany(command => new[]
-        {
-            model.HasTimers || model.HasOutbox ? command.CommandType : null,
-            command.Result?.Type, command.Preparation?.GenericTypeArguments[1],
-        });
-        foreach (var type in stored.OfType<Type>().Where(type => PropertyMarks.ByName<PersonalDataAttribute>(type).Any()))
-            model.Warnings.Add($"[PersonalData] in '{type}' has no effect. {(keys is null ? NoKeys : "It needs the JSON serializer.")}");
+        var stored = PersonalDataFeature.StoredValuesOf(model);
+        foreach (var type in stored.Where(type => PropertyMarks.ByName<PersonalDataAttribute>(type).Any()))
+            model.Mistakes.Add($"[PersonalData] in '{type}' has no effect. {(keys is null ? NoKeys : "It needs the JSON serializer.")} " +
+                MarkRules.Removal);
         return false;
     }
 
@@ -103,7 +102,7 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
         if (!NestedMarks.AreIn(type, Json) || Json.ContractOf(type) is not { Kind: JsonTypeInfoKind.Object })
             return null;
         var names = model.Bindings.Where(command => command.CommandType == type).SelectMany(command => command.KeyProperties);
-        return Leniently(type, directOnly => Types.OfValue(type, names, directOnly)) is { Members.Length: > 0 } personal ? personal : null;
+        return Checked(type, directOnly => Types.OfValue(type, names, directOnly)) is { Members.Length: > 0 } personal ? personal : null;
     }
 
     private bool IsWhole(Type type) =>

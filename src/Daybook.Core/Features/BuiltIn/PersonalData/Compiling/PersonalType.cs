@@ -19,9 +19,6 @@ internal sealed record PersonalType(Type Type, string Name, PersonalMember[] Mem
     /// <summary>The keys of those subjects, in the same order.</summary>
     public IEnumerable<KeyUse> SubjectKeys { get; init; } = [];
 
-    /// <summary>Whether one of its marks is direct (<see cref="PropertyMarks"/>).</summary>
-    public bool HasDirectMark { get; init; }
-
     /// <summary>Whether its subjects have only indirect marks, so that 0.3.0 has used the event's stream instead.</summary>
     public bool HasIndirectSubject { get; init; }
 

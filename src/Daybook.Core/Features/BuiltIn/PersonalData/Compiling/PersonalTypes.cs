@@ -12,7 +12,7 @@ namespace Daybook.Core.Features;
 /// <summary>Describes the personal members of one type. A member that cannot be null is erased to an empty string or its default.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
-internal sealed class PersonalTypes(JsonSerializerOptions json, ReservedKeys reserved, Action<string> warn)
+internal sealed class PersonalTypes(JsonSerializerOptions json, ReservedKeys reserved, Action<string> warn, Action<string> refuse)
 {
     /// <param name="type">An event type whose marks <see cref="PersonalMarks"/> has accepted.</param>
     /// <param name="name">Its stored name.</param>
@@ -74,7 +74,6 @@ internal sealed class PersonalTypes(JsonSerializerOptions json, ReservedKeys res
             SubjectCategories = categories,
             SubjectKeys = subjects.Select(subject => subject.Property)
                 .Select(key => new KeyUse($"{type.Name}.{key.Name}", KeyForms.Of(key.PropertyType, type, key.Name))),
-            HasDirectMark = direct.Count > 0,
             HasIndirectSubject = subjects.Length > 0 && PersonalMarks.SubjectsOf(type, directOnly: true).Length == 0,
         };
     }
@@ -89,7 +88,7 @@ internal sealed class PersonalTypes(JsonSerializerOptions json, ReservedKeys res
             warn($"'{info.Type}.{stored.ClrName()}' holds personal data and cannot be null, so it reads as {ErasedValueOf(stored, null)} " +
                 "once its subject is forgotten. Make it nullable, or mark it with [PersonalData(Replacement = …)].");
         if (isRead && about.Length > 1)
-            warn($"'{info.Type}.{stored.ClrName()}' is computed from the personal data of several subjects, and is erased only with " +
+            refuse($"'{info.Type}.{stored.ClrName()}' is computed from the personal data of several subjects, and is erased only with " +
                 $"'{subjects[about[0]]}'. Make it a get-only property without an initializer.");
         return MemberOf(stored, replacement, about[0])
             with { FollowsOthers = found.FollowsOthers, IsOmitted = !isRead && about.Length > 1 };

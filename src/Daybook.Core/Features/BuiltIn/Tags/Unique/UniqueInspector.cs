@@ -14,7 +14,7 @@ internal static class UniqueInspector
 
     /// <summary>Those of a state and of the types that derive from it; null when there are none.</summary>
     /// <exception cref="DaybookException">A property with a direct mark has a type whose text does not distinguish its values.</exception>
-    public static UniqueProperties? Of(Type state, Action<string> warn)
+    public static UniqueProperties? Of(Type state, Action<string> refuse)
     {
         var found = new List<UniqueProperty>();
         foreach (var type in PropertyMarks.VariantsOf(state).Prepend(state))
@@ -22,14 +22,14 @@ internal static class UniqueInspector
             foreach (var (property, marks) in PropertyMarks.In<UniqueAttribute>(type))
             {
                 var unique = (UniqueProperty)s_typed.MakeGenericMethod(type).Invoke(null, [property, marks[0]])!;
-                if ((type == state && PropertyMarks.Direct<UniqueAttribute>(property).Any()) || IsUsable(state, unique, warn))
+                if ((type == state && PropertyMarks.Direct<UniqueAttribute>(property).Any()) || IsUsable(state, unique, refuse))
                     found.Add(unique);
             }
         }
         return found.Count == 0 ? null : UniqueProperties.Of(state, found);
     }
 
-    private static bool IsUsable(Type state, UniqueProperty unique, Action<string> warn)
+    private static bool IsUsable(Type state, UniqueProperty unique, Action<string> refuse)
     {
         try
         {
@@ -38,7 +38,7 @@ internal static class UniqueInspector
         }
         catch (DaybookException e)
         {
-            warn($"[Unique] on '{state}.{unique.Name}' has no effect, so duplicates are accepted. {e.Message}");
+            refuse($"[Unique] on '{state}.{unique.Name}' has no effect, so duplicates would be accepted. {e.Message} {MarkRules.Removal}");
             return false;
         }
     }

@@ -42,7 +42,7 @@ internal sealed class UniqueValuesFeature : IModelFeature
     {
         if (!_declared.TryGetValue(state, out var unique))
         {
-            unique = TypeReflection.IsSupported && !model.Types.Has(state) ? UniqueInspector.Of(state, model.Warnings.Add) : null;
+            unique = TypeReflection.IsSupported && !model.Types.Has(state) ? UniqueInspector.Of(state, model.Mistakes.Add) : null;
             _declared.Add(state, unique);
         }
         return unique;
