@@ -74,7 +74,8 @@ public sealed class StateConventionTests
                 await before.Send(new Add(7, [count]));
             await Upgrading.ReleasedBook.TruncateAsync(before);
         }
-        await using var book = await Released<After.Tally>().OpenAsync();
+        var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await Released<After.Tally>().OpenAsync());
+        await using var book = await Shapes.Acceptances.Accepting(Released<After.Tally>(), refusal).OpenAsync();
 
         Assert.True((await book.ReadAsync<After.Tally>(7)).State is { Id: 7, Sum: 21, Version: 7 });
         await book.Send(new Add(7, [100]));

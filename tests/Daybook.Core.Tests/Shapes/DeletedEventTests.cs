@@ -53,11 +53,13 @@ public sealed class DeletedEventTests
     }
 
     [Fact]
-    public async Task State_with_a_new_optional_member_is_read_after_its_events_have_expired()
+    public async Task State_with_a_new_optional_member_is_read_after_its_events_have_expired_once_its_fold_is_accepted()
     {
         var time = await FillAndExpireAsync();
 
-        await using var book = await _book.Builder().AddAggregate<LabelledPot>().OpenAsync(time: time);
+        var refusal = await Assert.ThrowsAsync<DaybookException>(
+            async () => await _book.Builder().AddAggregate<LabelledPot>().OpenAsync(time: time));
+        await using var book = await _book.Builder().AddAggregate<LabelledPot>().Accepting(refusal).OpenAsync(time: time);
 
         await ExpectDeletedAsync(book);
         Assert.Equal(new LabelledPot(1000), (await book.ReadAsync<LabelledPot>("a")).State);

@@ -66,7 +66,7 @@ public sealed partial class KeyChangeTests
     {
         foreach (var key in new[] { before, after, before, after })
             Assert.DoesNotContain(await OpenAsync(Selling(key)), line => line.Contains("The keys of", StringComparison.Ordinal));
-        Assert.InRange((await ShapeRecords.ReadAsync(_records, default)).Keys.Count, 1, 2);
+        Assert.InRange((await ShapeRecords.ReadAsync(_records, default)).Keys.Count(each => each.Name == "seat"), 1, 2);
     }
 
     [Theory]
@@ -158,10 +158,12 @@ public sealed partial class KeyChangeTests
         var json = JsonNode.Parse(record.Value.Span)!.AsObject();
         Assert.Equal(1, (int)json["format"]!);
         Assert.Equal(["Event", "State"], json["shapes"]!.AsArray().Select(shape => (string)shape!["kind"]!));
-        var keys = Assert.Single(json["keys"]!.AsArray())!;
-        Assert.Equal("Keys seat", $"{keys["kind"]} {keys["name"]}");
+        var keys = json["keys"]!.AsArray();
+        Assert.Equal(["Keys seat", "Keys seat (getters)", "Keys (folds)"], keys.Select(each => $"{each!["kind"]} {each["name"]}"));
+        Assert.Equal("""[{"site":"Sell\u00601.Seat","form":{"kind":"given"}}]""", (string)keys[1]!["text"]!);
+        Assert.Equal("""{"kind":"Keys","name":"(folds)","id":"4f53cda18c2b","text":"[]"}""", keys[2]!.ToJsonString());
         Assert.Equal("""[{"site":"Sell\u00601.Seat","form":{"kind":"composite","parts":[{"kind":"integer","member":"Show"},"""
-            + """{"kind":"enum","member":"Seat","values":{"Circle":1,"Stalls":0}}]}}]""", (string)keys["text"]!);
+            + """{"kind":"enum","member":"Seat","values":{"Circle":1,"Stalls":0}}]}}]""", (string)keys[0]!["text"]!);
 
         json.Remove("keys");
         await _records.UpdateAsync(record.Key, Encoding.UTF8.GetBytes(json.ToJsonString()), record.Version);

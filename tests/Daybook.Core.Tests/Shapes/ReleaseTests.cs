@@ -54,7 +54,7 @@ public sealed partial class ReleaseTests
         Assert.Contains("stored values have \"fee\"", await RefusalOfAsync<Readded>(), StringComparison.Ordinal);
         using var log = new LogLines();
         await using var rolledBack = await Release<Terms>().OpenAsync(logging: log);
-        Assert.Contains(log.Lines, line => line.StartsWith("Warning: This release may misread", StringComparison.Ordinal));
+        Assert.Contains(log.Lines, line => line.StartsWith("Warning: This release cannot read", StringComparison.Ordinal));
     }
 
     [Fact]

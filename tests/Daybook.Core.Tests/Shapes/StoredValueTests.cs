@@ -86,7 +86,8 @@ public sealed class StoredValueTests
             await book.Send(new Note("d"));
             await ReleasedBook.TruncateAsync(book);
         }
-        await using (var book = await _book.Builder().AddAggregate<GrownTrial>().OpenAsync())
+        var newFold = await Assert.ThrowsAsync<DaybookException>(async () => await _book.Builder().AddAggregate<GrownTrial>().OpenAsync());
+        await using (var book = await _book.Builder().AddAggregate<GrownTrial>().Accepting(newFold).OpenAsync())
             Assert.Equal(new GrownTrial(Appended.Declined), (await book.ReadAsync<GrownTrial>("d")).State);
         var shifted = _book.Builder().AddAggregate<ShiftedTrial>();
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await shifted.OpenAsync());

@@ -1,9 +1,15 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Daybook.Core.Common;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Serialization;
 using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Shapes;
 using Daybook.Core.Tests.Upgrading;
 using Daybook.Servers;
 
@@ -46,14 +52,19 @@ public sealed class ChangedFoldTests
     }
 
     [Fact]
-    public async Task Snapshot_of_deleted_events_is_kept_with_a_warning()
+    public async Task Changed_fold_of_deleted_events_is_refused_until_it_is_accepted_and_a_rollback_is_not()
     {
         await FillAsync(Release(1));
         await TruncateAsync(Release(1));
 
-        Assert.Equal((11, 0), await ReadAsync(Release(2)));
-        ExpectLogged("Warning: The fold of Score has changed, but the book has deleted events");
+        var refusal = await Assert.ThrowsAsync<DaybookException>(() => ReadAsync(Release(2)));
+
+        Assert.Equal(ErrorCode.InvalidArgument, refusal.Code);
+        Assert.Matches("'score/a' has lost events.*HarmlessChange.*AcceptShape", refusal.Message);
+        Assert.Equal((11, 0), await ReadAsync(Release(2).Accepting(refusal)));
         ExpectLogged("Warning: score/a continues from a snapshot that another fold of Score wrote");
+        Assert.Equal((11, 0), await ReadAsync(Release(1)));
+        await Assert.ThrowsAsync<DaybookException>(() => ReadAsync(Release(3).Accepting(refusal)));
     }
 
     [Fact]
@@ -67,25 +78,12 @@ public sealed class ChangedFoldTests
     }
 
     [Fact]
-    public async Task Snapshot_of_an_earlier_daybook_is_trusted_by_the_first_recorded_fold_only()
+    public async Task Snapshot_of_an_earlier_daybook_is_folded_again_once()
     {
         await FillAsync(WithoutFold(Release(1)));
 
-        Assert.Equal((11, 1), await ReadAsync(Release(1)));
-        Assert.Equal((22, 11), await ReadAsync(Release(2)));
-    }
-
-    [Fact]
-    public async Task First_fold_shares_its_snapshots_with_the_previous_daybook_until_the_upgrade_is_finalized()
-    {
-        await _book.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        await FillAsync(Release(1));
-
-        Assert.Equal((11, 1), await ReadAsync(WithoutFold(Release(1))));
-        await using (var book = await Release(1).OpenAsync())
-            await book.Admin.FinalizeUpgradeAsync();
-        Assert.Equal((11, 1), await ReadAsync(Release(1)));
-        Assert.Equal((22, 11), await ReadAsync(Release(2)));
+        Assert.Equal((11, 11), await ReadAsync(Release(1)));
+        Assert.Equal((11, 0), await ReadAsync(Release(1)));
     }
 
     [Fact]
@@ -94,15 +92,16 @@ public sealed class ChangedFoldTests
         await FillAsync(WithoutFold(Release(1)));
         await TruncateAsync(WithoutFold(Release(1)));
 
-        Assert.Equal((11, 0), await ReadAsync(Release(2)));
+        Assert.Equal((11, 0), await ReadAsync(Release(1)));
         ExpectLogged("Information: score/a continues from a snapshot of Score whose fold was not recorded");
     }
 
     [Fact]
-    public async Task Snapshot_from_before_shapes_were_recorded_replaces_deleted_events_after_a_compatible_change()
+    public async Task Snapshot_from_before_folds_were_recorded_replaces_deleted_events_after_a_compatible_change()
     {
         await FillAsync(WithoutFold(Release(1)));
         await TruncateAsync(WithoutFold(Release(1)));
+        await RemoveMarkAsync();
 
         await using var book = await _book.Builder().AddAggregate<LabelledScore>().OpenAsync();
 
@@ -129,18 +128,71 @@ public sealed class ChangedFoldTests
     }
 
     [Fact]
-    public async Task Custom_serializer_keeps_the_released_fingerprint_until_the_upgrade_is_finalized()
+    public async Task Changed_serializer_is_folded_from_the_events()
     {
-        await _book.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        await using (var book = await Release(1).UseSerializer(new Custom()).OpenAsync())
-        {
-            var score = book.Model.Aggregate(typeof(Score));
-            Assert.Equal(score.ShapeFingerprint, score.Fingerprint);
-            await book.Admin.FinalizeUpgradeAsync();
-        }
-        await FillAsync(Release(1).UseSerializer(new Custom()));
+        await FillAsync(Release(1).UseSerializer(new Custom(factor: 1)));
 
-        Assert.Equal((22, 11), await ReadAsync(Release(2).UseSerializer(new Custom())));
+        Assert.Equal((11, 1), await ReadAsync(Release(1).UseSerializer(new Custom(factor: 1))));
+        Assert.Equal((22, 11), await ReadAsync(Release(1).UseSerializer(new Custom(factor: 2))));
+    }
+
+    [Fact]
+    public async Task Changed_converter_of_a_resolver_is_folded_from_the_events()
+    {
+        await FillAsync(Release(1).UseSerializer(Converting(offset: 0)));
+
+        Assert.Equal((11, 1), await ReadAsync(Release(1).UseSerializer(Converting(offset: 0))));
+        Assert.Equal(11, (await ReadAsync(Release(1).UseSerializer(Converting(offset: 1)))).Folded);
+    }
+
+    [Fact]
+    public async Task Book_with_deleted_events_opens_although_its_snapshots_do_not_name_the_serializer()
+    {
+        var earlier = Release(1).UseSerializer(new Custom(factor: 1));
+        var score = earlier.BuildModel().Aggregate(typeof(Score));
+        score.Fold = score.BuiltFold;
+        await FillAsync(earlier);
+        await TruncateAsync(Release(1));
+
+        Assert.Equal((11, 0), await ReadAsync(Release(1).UseSerializer(new Custom(factor: 1))));
+    }
+
+    /// <summary>The numbers are those that 0.6.0 computes. A change would void every [HarmlessChange].</summary>
+    [Fact]
+    public void Fingerprints_are_those_of_the_previous_release()
+    {
+        var model = new DaybookBuilder().AddAggregate<PinnedFolds.Sum>().AddAggregate<PinnedFolds.Names>()
+            .AddAggregate<PinnedFolds.Tally>().AddAggregate<PinnedFolds.Reflected>().BuildModel();
+
+        Assert.Equal(7989648542399827708, model.Aggregate(typeof(PinnedFolds.Sum)).Fingerprint);
+        Assert.Equal(-1671437991707421092, model.Aggregate(typeof(PinnedFolds.Names)).Fingerprint);
+        Assert.Equal(7081925392971908050, model.Aggregate(typeof(PinnedFolds.Tally)).Fingerprint);
+        Assert.Equal(-5676783564213221933, model.Aggregate(typeof(PinnedFolds.Reflected)).RecordedFingerprint);
+    }
+
+    [Fact]
+    public async Task First_start_after_an_upgrade_of_daybook_accepts_the_fold_that_it_finds()
+    {
+        await FillAsync(Release(1));
+        await TruncateAsync(Release(1));
+        await RemoveMarkAsync();
+
+        Assert.Equal((11, 0), await ReadAsync(Release(2)));
+        await Assert.ThrowsAsync<DaybookException>(() => ReadAsync(Release(3)));
+    }
+
+    [Fact]
+    public void Fold_with_reflection_or_without_readable_code_trusts_only_the_snapshots_of_its_build()
+    {
+        var model = new DaybookBuilder().AddAggregate<PinnedFolds.Sum>().AddAggregate<PinnedFolds.Reflected>().BuildModel();
+        var reflected = model.Aggregate(typeof(PinnedFolds.Reflected));
+        var trimmed = new FoldSurroundings(model.Codec).Of(model.Aggregate(typeof(PinnedFolds.Sum)), FoldText.None);
+
+        Assert.True(reflected.Trusts(reflected.Fingerprint));
+        Assert.False(reflected.Trusts(reflected.RecordedFingerprint));
+        Assert.False(reflected.Fold.Matches(reflected.BuiltFold.Within(("another build", true)).Written));
+        Assert.Contains($"{typeof(PinnedFolds).Module.ModuleVersionId}", trimmed.Text, StringComparison.Ordinal);
+        Assert.False(FoldIdentity.Unknown.Within(trimmed).Matches(0));
     }
 
     [Fact]
@@ -181,6 +233,12 @@ public sealed class ChangedFoldTests
         return release;
     }
 
+    private static JsonEventSerializer Converting(int offset) => new(new DefaultJsonTypeInfoResolver().WithAddedModifier(contract =>
+    {
+        if (contract.Type == typeof(OldScored))
+            contract.Properties[0].CustomConverter = new Offset(offset);
+    }));
+
     private static async Task FillAsync(DaybookBuilder release, int events = 11)
     {
         await using var book = await release.OpenAsync();
@@ -207,6 +265,15 @@ public sealed class ChangedFoldTests
         var points = (await book.ReadAsync<Score>("a")).State!.Points;
         await book.Send(new Add<string>("later", 1)); // is durable after any new snapshot
         return (points, _upcasts);
+    }
+
+    /// <summary>Leaves the records as a release before 0.7.0 has written them.</summary>
+    private async Task RemoveMarkAsync()
+    {
+        var record = (await _book.Records.ReadAsync("shapes/0"))!;
+        var json = JsonNode.Parse(record.Value.Span)!;
+        Assert.Equal(1, json["keys"]!.AsArray().RemoveAll(each => (string?)each!["name"] == FoldChanges.Mark.Name));
+        await _book.Records.UpdateAsync(record.Key, JsonSerializer.SerializeToUtf8Bytes(json), record.Version);
     }
 
     private void ExpectLogged(string text) => Assert.Contains(_log.Lines, line => line.Contains(text, StringComparison.Ordinal));
@@ -249,12 +316,21 @@ public sealed class ChangedFoldTests
         public static Decision Handle(Hit c, Score? score) => Decision.Emit(new OldScored(1));
     }
 
-    private sealed class Custom : IEventSerializer
+    private sealed class Custom(int factor) : IEventSerializer
     {
         private readonly JsonEventSerializer _json = new();
 
         public void Serialize(object value, System.Buffers.IBufferWriter<byte> destination) => _json.Serialize(value, destination);
 
-        public object Deserialize(Type type, ReadOnlySpan<byte> data) => _json.Deserialize(type, data);
+        public object Deserialize(Type type, ReadOnlySpan<byte> data) =>
+            _json.Deserialize(type, data) is var read && read is OldScored old ? new OldScored(old.Hits * factor) : read;
+    }
+
+    private sealed class Offset(int offset) : JsonConverter<int>
+    {
+        public override int Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.GetInt32() is var number && number == 12345 ? number + offset : number;
+
+        public override void Write(Utf8JsonWriter writer, int value, JsonSerializerOptions options) => writer.WriteNumberValue(value);
     }
 }

@@ -6,6 +6,7 @@ internal static class Catalog
     private const string Accept = "AcceptShape(";
     private const string NoHandler = "No handler is registered";
     private const string NewerMember = "Try again when that node runs a release that has the member";
+    private const string NewerEvent = "Deploy a release that can read it";
     private const string OtherRelease = "Send it again once both run the same";
     private const string StoredAsAmount = "[property: JsonPropertyName(\"amount\")]";
 
@@ -54,10 +55,13 @@ internal static class Catalog
 
     private static Change[] Events() =>
     [
-        .. Under(new("**event:** add an optional member, or remove a member", Effect.Works),
-            new("add member to an event", r => r with { EventExtra = new("int?", "Channel", IsOptional: true) }),
-            new("remove member of an event", r => r with { EventNote = null })),
-        .. Under(new("**event:** add a required member, or rename or retype a member", Effect.Refused, Accept),
+        .. Under(new("**event:** add an optional member and leave it at its default, or remove a nullable one", Effect.Works),
+            new("add member to an event", WithChannel),
+            new("remove member of an event", r => r with { EventNote = null }) { BlocksOthers = true }),
+        .. Under(new("**event:** set a new member, use a new enum member, or remove any other member", Effect.Stalls, NewerEvent),
+            new Change("add member to an event and set it", r => WithChannel(r) with { SetsEventExtra = true }) { Repair = WithChannel }),
+        .. Under(new("**event:** add a required member, or rename, retype or replace a member", Effect.Refused, Accept),
+            new("replace member of an event", r => r with { EventNote = new("int", "Mood", IsOptional: true) }),
             new("add member to an event without a default", r => r with { EventExtra = new("decimal", "Tax") }),
             new("rename member of an event", r => r with { EventAmount = new(r.EventAmount.Type, "Value") }),
             new("retype member of an event to string", r => r with { EventAmount = r.EventAmount with { Type = "string" } })),
@@ -151,6 +155,8 @@ internal static class Catalog
             new("remove timer command", r => r with { Reminders = 0, KnownTimerCommands = [] }),
             new("add member to a timer", r => r with { HasTimerExtra = true }) { Repair = r => r with { HasTimerExtra = true } }),
     ];
+
+    private static Release WithChannel(Release r) => r with { EventExtra = new("int?", "Channel", IsOptional: true) };
 
     private static Release Knowing(Release r, string note) => r with { KnownNotes = [.. r.KnownNotes, note] };
 

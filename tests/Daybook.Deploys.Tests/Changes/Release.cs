@@ -33,6 +33,9 @@ internal sealed record Release
     public Member? EventNote { get; init; } = new("string?", "Note");
     public Member? EventExtra { get; init; }
 
+    /// <summary>Whether handlers give <see cref="EventExtra"/> a value although it is optional.</summary>
+    public bool SetsEventExtra { get; init; }
+
     /// <summary>The stored names of events that the account folds without effect.</summary>
     public string[] KnownNotes { get; init; } = ["noted"];
     public string[] EmittedNotes { get; init; } = ["noted"];

@@ -35,6 +35,8 @@ internal sealed class ReleaseSource(Release r)
 
     private string Balance => $"Convert.ToInt64(account?.{r.StateBalance.Name})";
 
+    private Member? SetEventExtra => r.SetsEventExtra || r.EventExtra is { IsOptional: false } ? r.EventExtra : null;
+
     private string Accounts => $$"""
         public sealed record {{r.KeyClass}}({{Members("key", r.KeyRegion, r.KeyNumber, r.KeyExtra)}});
         [EventType("claimed")] public sealed record Claimed;
@@ -74,7 +76,7 @@ internal sealed class ReleaseSource(Release r)
         {
             static Reply Found(long value) => new({{r.Number}}, value);
             static {{r.EventClass}} Move(Guid id, {{r.KeyClass}} key, long amount) => new(Id: id, Owner: (int)key.Number,
-                {{Arguments((r.EventAmount, "amount"), (r.EventNote, "1"), (r.EventExtra, "1"))}});
+                {{Arguments((r.EventAmount, "amount"), (r.EventNote, "1"), (SetEventExtra, "1"))}});
             public static Decision<Reply> Handle({{r.CommandClass}} c, {{r.AccountClass}}? account) => Decision.Emit(
                 Move(c.Id, c.Account, Convert.ToInt64(c.{{r.CommandAmount.Name}}) {{When(r.HasFee, "- c.Fee")}}
                     {{When(r.CommandBonus is not null, "+ c.Bonus")}}))

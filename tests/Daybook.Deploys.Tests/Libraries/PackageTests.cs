@@ -90,8 +90,22 @@ public sealed class PackageTests
         var first = s_models[model](1);
         await first.RunAsync(folder);
 
-        (await (first with { Types = first.Types + " class Unrelated;" }).RunAsync(folder)).Expect(4, isRebuilt: false);
+        // A smart enum finds its members by reflection, so only the same build can use its snapshots.
+        var usesReflection = model.EndsWith("smart enum", StringComparison.Ordinal);
+        var next = usesReflection ? first : first with { Types = first.Types + " class Unrelated;" };
+        (await next.RunAsync(folder)).Expect(4, isRebuilt: false);
         (await s_models[model](2).RunAsync(folder)).Expect(16, isRebuilt: true);
+    }
+
+    [Fact]
+    public async Task Member_of_a_smart_enum_that_the_fold_reaches_only_by_reflection_changes_the_fold()
+    {
+        static Counting Model(int number) =>
+            new("e.Value.Value", With(Tiers, number)) { Member = "Tier", Value = "Tier.FromName(\"gold\")" };
+        using var folder = new TemporaryFolder();
+        await Model(1).RunAsync(folder);
+
+        (await Model(2).RunAsync(folder)).Expect(8, isRebuilt: true);
     }
 
     private static string With(string code, int number) => code.Replace("NUMBER", $"{number}", StringComparison.Ordinal);

@@ -82,7 +82,7 @@ internal sealed class BookCatalog
     {
         if (_model.Codec.IsIgnored(recorded.Type))
             return null;
-        await _model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+        await _model.Codec.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
         return _model.Codec.Read(recorded);
     }
 }

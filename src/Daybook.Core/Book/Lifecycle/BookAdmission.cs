@@ -25,6 +25,7 @@ namespace Daybook;
 internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
 {
     private readonly StoredStreams _streams = new(storage, plan.Scheduler);
+    private readonly DateTimeOffset _began = plan.Time.GetUtcNow();
     private (BookModel Model, ShapeCheck Shapes, RuleReport? Rules) _checked;
     private RecordedShape[] _twins = [];
 
@@ -126,7 +127,11 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
             await rules.RecordAsync(book, Logger, cancellationToken).ConfigureAwait(false);
         await shapes.RecordAsync(Logger, cancellationToken).ConfigureAwait(false);
         TimerTwins.LinkRecorded(model, shapes.EarlierKeys.Concat(_twins), Logger);
-        await FoldChanges.AdmitAsync(storage, model, shapes.Earlier, Logger, cancellationToken).ConfigureAwait(false);
+        FoldChanges.Report(model, shapes.Earlier, Logger);
+        foreach (var aggregate in model.Aggregates)
+            aggregate.WhyKeysAreOutdated = shapes.WhyKeysAreOutdated(aggregate.Category);
+        if (SendsCommands || !storage.Ledgers.ListsLocally)
+            model.Shapes.Guards.Follow(model.Shapes, new FollowedShapes(book.Coordinator, plan.Scheduler).ReadAsync, plan.Time, _began);
     }
 
     /// <summary>A category that a model lacks may belong to a plugin that is not loaded yet.</summary>

@@ -15,7 +15,7 @@ internal sealed class ModuleDecoder(EventCodec codec) : IEventDecoder
     public object Decode(RecordedEvent recorded) => codec.IsKnown(recorded.Type) ? codec.Read(recorded) : recorded;
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>
-        codec.Transform.PrepareAsync(events, cancellationToken);
+        codec.PrepareAsync(events, cancellationToken);
 
     public bool Ignores(RecordedEvent recorded) => codec.IsIgnored(recorded.Type);
 }

@@ -25,7 +25,7 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
     }
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) => States is null
-        ? models.Now.Codec.Transform.PrepareAsync(events, cancellationToken)
+        ? models.Now.Codec.PrepareAsync(events, cancellationToken)
         : PrepareAsync(States, events, cancellationToken);
 
     string IEventDecoder.Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Transform.Redact(recorded, text);
@@ -44,6 +44,6 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
     private async ValueTask PrepareAsync(StateRedactions states, IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken)
     {
         await states.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
-        await models.Now.Codec.Transform.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
+        await models.Now.Codec.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -92,7 +92,7 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
             if (!fromCut.Contains(next.Partition))
                 CutCommits.RequireNone(next.Batch, next.Partition);
             var events = selection.CountedIn(next.Batch);
-            await models.Now.Codec.Transform.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
+            await models.Now.Codec.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
             var after = new ReadPlace(next.Batch.Next);
             yield return new EventBatch(Select(events, next.Partition, selection, position), after);
             position = position.With(next.Partition, after);
@@ -103,7 +103,7 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
     public async ValueTask<BookEvent> PresentAsync(
         RecordedEvent copy, BookPosition at, EventFilter filter, CancellationToken cancellationToken)
     {
-        await models.Now.Codec.Transform.PrepareAsync([copy], cancellationToken).ConfigureAwait(false);
+        await models.Now.Codec.PrepareAsync([copy], cancellationToken).ConfigureAwait(false);
         return new BookEvent(SelectionOf(filter).Present(copy), at, new ReadPlace(copy.Position.Offset.Plus(1)), Decode);
     }
 

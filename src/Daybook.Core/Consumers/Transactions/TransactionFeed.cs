@@ -47,7 +47,7 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
                 while (!session.IsStale && await reader.ReadAsync(UnitsOfRun, token).ConfigureAwait(false) is { } run)
                 {
                     List<RecordedEvent>[] selected = [.. run.Units.Select(unit => Select(unit, selection))];
-                    await models.Now.Codec.Transform.PrepareAsync(selected.SelectMany(each => each), token).ConfigureAwait(false);
+                    await models.Now.Codec.PrepareAsync(selected.SelectMany(each => each), token).ConfigureAwait(false);
                     foreach (var (index, unit) in selected.Index().Where(each => each.Item.Count > 0))
                     {
                         if (!await session.MayDeliverAsync(token).ConfigureAwait(false))

@@ -78,8 +78,10 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated
             || (!e.IsTransient && !isTrusted && usesSnapshots && model.FoldOf(stored.Fingerprint) is { } fold && model.Fold.MayMatch(fold)))
         {
+            if (model.FoldOf(stored.Fingerprint) is null) // the snapshot may be of a release that started after this process
+                await model.Codec.Guards.RefreshAsync(cancellationToken).ConfigureAwait(false);
             var only = ReadFaithful(stream, model, stored, watch)
-                ?? throw (e.Code is ErrorCode.Truncated ? Unreadable(stream, view, model, stored.Fingerprint, e) : e);
+                ?? throw (e.Code is ErrorCode.Truncated ? Unreadable(stream, view, model, stored, e) : e);
             only = model.Stamped(only, new StreamId(stream), view.SnapshotVersion);
             var (continued, _) = await FoldFromAsync(only, view.SnapshotVersion).ConfigureAwait(false);
             if (!isTrusted)
@@ -118,6 +120,18 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         if (await SnapshotAsync(view, view.Version, cancellationToken).ConfigureAwait(false) is not { IsDeletion: false } snapshot
             || model.FoldOf(snapshot.Fingerprint) is not null || ReadFaithful(stream, model, snapshot, null) is not null)
             return null;
+        return await WhyIncompleteAsync(stream, view, cancellationToken).ConfigureAwait(false) is { } truncated
+            ? Unreadable(stream, view, model, snapshot, truncated)
+            : null;
+    }
+
+    /// <summary>Whether a stream has lost its first event, so that its state can come only from its snapshot.</summary>
+    public async ValueTask<bool> DependsOnSnapshotAsync(string stream, StreamView view, CancellationToken cancellationToken) =>
+        await WhyIncompleteAsync(stream, view, cancellationToken).ConfigureAwait(false) is not null
+        && await SnapshotAsync(view, view.Version, cancellationToken).ConfigureAwait(false) is { IsDeletion: false };
+
+    private async ValueTask<DaybookException?> WhyIncompleteAsync(string stream, StreamView view, CancellationToken cancellationToken)
+    {
         try
         {
             await ForwardsAsync(stream, view, 1, 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
@@ -125,7 +139,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated)
         {
-            return Unreadable(stream, view, model, snapshot.Fingerprint, e);
+            return e;
         }
     }
 
@@ -254,13 +268,13 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     }
 
     private static DaybookException Unreadable(
-        string stream, StreamView view, AggregateModel model, long fingerprint, DaybookException truncated) =>
+        string stream, StreamView view, AggregateModel model, StoredSnapshot snapshot, DaybookException truncated) =>
         new(ErrorCode.Truncated,
         $"The state of stream '{stream}' cannot be rebuilt: its first events were truncated, and its snapshot " +
         $"at version {view.SnapshotVersion} " + (model.Form.WhyUnstored is { } why
             ? $"does not restore all of '{model.StateType}'. {why}"
             : $"was written with another shape of '{model.StateType}' than the program has now. Restore the previous members of the " +
-                $"type, or read the book with the program that wrote it.{model.Form.Explain(fingerprint)}"),
+                $"type, or read the book with the program that wrote it.{model.Form.Explain(snapshot.State.Span, snapshot.Fingerprint)}"),
         truncated);
 
     /// <summary>The state after more events. What the transform needs for them is loaded together. The given state is copied once,
@@ -270,8 +284,8 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         bool isPrivate, CancellationToken cancellationToken)
     {
         var start = state;
-        if (events.Count > 1)
-            await model.Codec.Transform.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
+        if (events.Count > 1 || model.Codec.Guards.IsFollowing)
+            await model.Codec.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
         foreach (var recorded in events)
         {
             await model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false); // a key may have been evicted

@@ -65,6 +65,13 @@ internal sealed class AggregateModel
     /// <summary>Describe the properties and fixed keys that name it.</summary>
     public List<Func<KeyUse>> KeyUses { get; } = [];
 
+    /// <summary>The properties of commands and events that name it.</summary>
+    public List<(Type Owner, string Name)> KeyProperties { get; } = [];
+
+    /// <summary>Why commands cannot name it, as after a rollback to other keys; null if they can. Set before the book serves the model.
+    /// </summary>
+    public string? WhyKeysAreOutdated { get; set; }
+
     /// <summary>How states are kept between events; chosen when the model is built.</summary>
     public StateForm Form { get; private set; } = StateForm.AsObjects;
 
@@ -95,14 +102,14 @@ internal sealed class AggregateModel
     /// <summary>Identifies the code that makes its states. It does not change once the book serves the model.</summary>
     public FoldIdentity Fold { get; set; } = FoldIdentity.Unknown;
 
-    /// <summary>The <see cref="Fold"/> as the code gives it, before the book's history has adjusted it.</summary>
+    /// <summary>The <see cref="Fold"/> without its <see cref="FoldSurroundings"/>.</summary>
     public FoldIdentity BuiltFold { get; set; } = FoldIdentity.Unknown;
 
     /// <summary>Is stored with a state. The upper half identifies the shape, and the lower half also the fold.</summary>
     public long Fingerprint => ShapeFingerprint ^ Fold.Written;
 
     /// <summary>The fingerprint that the book records with the shape. It is the same at every start of a release.</summary>
-    public long RecordedFingerprint => ShapeFingerprint ^ (Fold.Unverified ?? Fold.Written);
+    public long RecordedFingerprint => ShapeFingerprint ^ Fold.Recorded;
 
     /// <summary>Identifies the shape alone. 0.1.0 and 0.2.0 wrote it into snapshots, so their fold is 0.</summary>
     public long ShapeFingerprint => field != 0 ? field : field = StateFingerprint.Of(StateType, IsPlainClass);
@@ -172,6 +179,13 @@ internal sealed class AggregateModel
                     $"'{nested}'. Use another key.");
         }
         return stream;
+    }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: see <see cref="WhyKeysAreOutdated"/>.</exception>
+    public void RequireCurrentKeys()
+    {
+        if (WhyKeysAreOutdated is not null)
+            throw new DaybookException(ErrorCode.Unavailable, WhyKeysAreOutdated);
     }
 
     /// <summary>The state after an event, both in the form in which states are kept. Pure as far as the user's methods are.</summary>

@@ -30,7 +30,13 @@ internal static class FoldCode
     /// <summary>A text that is never the same twice if the code uses a value that cannot be compared.</summary>
     /// <param name="methods">Each takes an event as its last parameter.</param>
     /// <param name="events">How the book reads events.</param>
-    public static string Describe(IEnumerable<MethodInfo> methods, RegisteredEvents events) => Of(methods, events).ForThisRun();
+    public static string Describe(IEnumerable<MethodInfo> methods, RegisteredEvents events)
+    {
+        MethodInfo[] all = [.. methods];
+        var code = Of(all, events);
+        return code.ForThisRun()
+            + (FoldSurroundings.UsesReflection(code) ? FoldSurroundings.BuildOf(all.Select(method => method.Module.Assembly)) : "");
+    }
 
     private static FoldText Of(IEnumerable<MethodBase> methods, RegisteredEvents events, Type? state = null, ConstructorInfo? empty = null)
     {

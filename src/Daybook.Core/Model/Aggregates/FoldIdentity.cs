@@ -22,6 +22,12 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
     /// them too.</summary>
     public uint Written { get; private init; } = equal.Length > 0 ? equal[^1] : id;
 
+    /// <summary>The id that the book records. It is the same at every start of a release, and in every build of its code.</summary>
+    public uint Recorded => Unverified ?? (equal.Length > 0 ? equal[^1] : id);
+
+    /// <summary>Whether snapshots name the <see cref="FoldSurroundings"/> too, and so do not show the id.</summary>
+    private bool HasSurroundings => Surrounded.Length > 0;
+
     /// <summary>Whether the application has raised the aggregate's version.</summary>
     public bool IsVersioned { get; private init; }
 
@@ -35,16 +41,25 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
     /// <summary>The ids that earlier releases, which compare less, accept for the same code.</summary>
     private uint[] Former { get; init; } = [];
 
+    /// <summary>What stands for the id and its equals in snapshots; empty if they stand for themselves.</summary>
+    private uint[] Surrounded { get; init; } = [];
+
+    private bool IsOfBuild { get; init; }
+
+    /// <summary>Whether a <c>[HarmlessChange]</c> with the same id twice declares that nothing but the code matters.</summary>
+    private bool IsSelfContained { get; init; }
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an attribute of the state is not valid.</exception>
-    public static FoldIdentity Of(AggregateModel aggregate, RegisteredEvents events, Action<string> warn)
+    public static FoldIdentity Of(AggregateModel aggregate, RegisteredEvents events, Action<string> warn, out FoldText code)
     {
         var state = aggregate.StateType;
         var version = state.GetCustomAttribute<AggregateAttribute>()?.Version ?? 1;
         if (version < 1)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The Version of the state '{state}' is {version}; it starts at 1.");
-        var code = TypeReflection.IsSupported ? FoldCode.Of(aggregate, events) : FoldText.None;
+        code = TypeReflection.IsSupported ? FoldCode.Of(aggregate, events) : FoldText.None;
+        var text = code.Text;
         var mayHaveLostComparer = aggregate is { Form: CopiedStateForm { IsStored: true }, IsPlainClass: false }
-            && Array.Exists(s_comparers, name => code.Text.Contains(name, StringComparison.Ordinal));
+            && Array.Exists(s_comparers, name => text.Contains(name, StringComparison.Ordinal));
         var rules = code.Text.Length == 0 ? "" : RulesOf(aggregate, mayHaveLostComparer);
         var id = IdOf(code.Text + rules, version);
         var former = IdOf(code.Former, version);
@@ -57,6 +72,7 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
                 IsVersioned = version > 1,
                 MayHaveLostComparer = mayHaveLostComparer,
                 Former = [former, .. EqualTo(former, state), withoutRules, .. EqualTo(withoutRules, state)],
+                IsSelfContained = ChangesOf(state).Contains((id, id)),
             };
         }
         warn($"The fold of '{state}' uses {string.Join(" and ", code.Uncomparable)}, which cannot be compared between starts. So each " +
@@ -80,19 +96,39 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
         return Math.Max(1, BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))));
     }
 
-    /// <summary>The same fold, taken to be the one that wrote the snapshots without a fold.</summary>
-    /// <param name="isShared">Whether 0.2.0 may still open the book, and should be able to use new snapshots.</param>
-    public FoldIdentity ContinuingUnrecorded(bool isShared) =>
-        new(id, [.. equal, 0]) { Written = isShared ? 0 : Written, Former = Former, MayHaveLostComparer = MayHaveLostComparer };
+    /// <summary>The same fold, for snapshots that are valid only in the same surroundings.</summary>
+    public FoldIdentity Within((string Text, bool IsOfBuild) surroundings)
+    {
+        if (surroundings.Text.Length == 0 || IsSelfContained || Unverified is not null)
+            return this;
+        uint[] ids = [.. equal.Prepend(id).Select(each => IdOf(FormattableString.Invariant($"{each:x8} {surroundings.Text}"), version: 1))];
+        return new(id, equal)
+        {
+            Written = ids[^1],
+            Surrounded = ids,
+            IsOfBuild = surroundings.IsOfBuild,
+            IsVersioned = IsVersioned,
+            MayHaveLostComparer = MayHaveLostComparer,
+            Former = Former,
+        };
+    }
 
-    public bool Matches(uint fold) => fold == id || equal.AsSpan().Contains(fold);
+    public bool Matches(uint fold) => HasSurroundings ? Surrounded.AsSpan().Contains(fold) : IsDeclared(fold);
 
     /// <summary>Whether another fold may have had the same code, so that its snapshot is better than events that cannot be folded.
     /// </summary>
-    public bool MayMatch(uint fold) => fold == 0 || Unverified is not null || Former.AsSpan().Contains(fold);
+    public bool MayMatch(uint fold) =>
+        fold == 0 || Unverified is not null || IsOfBuild || IsDeclared(fold) || Former.AsSpan().Contains(fold);
 
     /// <summary>The attribute that declares the change from another fold harmless.</summary>
-    public string DeclarationFor(uint fold) => $"[HarmlessChange(\"{fold:x8}\", \"{id:x8}\")]";
+    public string DeclarationFor(uint fold) => $"[HarmlessChange(\"{fold:x8}\", \"{Unverified ?? id:x8}\")]";
+
+    /// <summary>The same for the fold in a snapshot. One that names its surroundings does not show which id it had.</summary>
+    public string DeclarationForSnapshot(uint fold) => HasSurroundings
+        ? $"{DeclarationFor(id)}, and from then on raise its Version when the serializer, or code that Daybook cannot read, changes"
+        : DeclarationFor(fold);
+
+    private bool IsDeclared(uint fold) => fold == id || equal.AsSpan().Contains(fold);
 
     /// <summary>What makes the same code give other states than it gave in 0.5.0; empty if nothing does.</summary>
     private static string RulesOf(AggregateModel aggregate, bool mayHaveLostComparer) =>

@@ -52,7 +52,7 @@ internal sealed class DeserializedValues(CodeDigest digest)
     private static bool IsNamed(string? name, MemberInfo field) => string.Equals(name, NameOf(field), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A constructor without the call to that of <see cref="object"/>, and without copying parameters to their fields.</summary>
-    private static Instruction[] LogicOf(ConstructorInfo constructor)
+    public static Instruction[] LogicOf(ConstructorInfo constructor)
     {
         var (code, logic) = (CodeReader.Read(constructor).ToArray(), new List<Instruction>());
         for (var at = 0; at < code.Length - 1; at++)

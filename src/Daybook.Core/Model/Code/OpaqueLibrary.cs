@@ -2,7 +2,6 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Runtime.Loader;
 
 namespace Daybook.Core.Model;
 
@@ -18,7 +17,7 @@ internal sealed class OpaqueLibrary
 
     private OpaqueLibrary(Assembly library)
     {
-        Modules = string.Join(',', WithDependencies(library).Select(each => each.ManifestModule.ModuleVersionId).Order());
+        Modules = FoldSurroundings.BuildOf([library]);
         var types = AssemblyTypes.Of(library).Where(type => type is { IsVisible: true, IsEnum: false, ContainsGenericParameters: false });
         Settings = [.. types.SelectMany(type => type.GetFields(Static)).Where(IsSetting).OrderBy(each => each.MetadataToken)];
     }
@@ -59,31 +58,5 @@ internal sealed class OpaqueLibrary
             return type.GetInterfaces().Append(type).Any(face => CodeOrigin.DefinitionOf(face) == typeof(ICollection<>));
         return !type.IsValueType && type.Module == library && (Array.Exists(type.GetFields(Public), field => !field.IsInitOnly)
             || Array.Exists(type.GetProperties(Public), property => property.SetMethod is { IsPublic: true }));
-    }
-
-    private static List<Assembly> WithDependencies(Assembly library)
-    {
-        List<Assembly> found = [library];
-        for (var i = 0; i < found.Count; i++)
-        {
-            foreach (var name in found[i].GetReferencedAssemblies().Where(name => !CodeOrigin.IsPlatform(name)))
-            {
-                if (TryLoad(found[i], name) is { } dependency && !found.Contains(dependency))
-                    found.Add(dependency);
-            }
-        }
-        return found;
-    }
-
-    private static Assembly? TryLoad(Assembly user, AssemblyName name)
-    {
-        try
-        {
-            return (AssemblyLoadContext.GetLoadContext(user) ?? AssemblyLoadContext.Default).LoadFromAssemblyName(name);
-        }
-        catch (Exception e) when (CodeReader.IsUnreadable(e))
-        {
-            return null; // an optional dependency, whose code cannot run
-        }
     }
 }

@@ -33,6 +33,7 @@ internal sealed class FixedSlot<TCommand> : ParameterSlot<TCommand>
 
     public override void Collect(TCommand command, List<Target> targets, KeyNaming naming)
     {
+        _target.Model.RequireCurrentKeys();
         if (_target.Model.NestedCategories.Length > 0)
             _ = _target.Model.StreamOf(_target.Stream.KeyAfter(_target.Model.Category)!);
         targets.Add(_target);

@@ -19,6 +19,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
 
     public sealed override void Collect(TCommand command, List<Target> targets, KeyNaming naming)
     {
+        _aggregate?.RequireCurrentKeys();
         try
         {
             Add(command, targets, naming);
@@ -82,6 +83,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         _aggregate = model;
         _keyTypes = keyTypes;
         model.KeyUses.Add(Use);
+        model.KeyProperties.Add((typeof(TCommand), property));
         if (!model.KeyTypes.Exists(known => known.SequenceEqual(keyTypes)))
             model.KeyTypes.Add(keyTypes);
         return this;

@@ -56,6 +56,8 @@ internal sealed class ResultForm(Type type)
             return outcome;
         if (stored.Type != Name && Shape is not null && BodyCheck.Loss(Shape.Shape, stored.Data.Span) is not null)
             return outcome; // an earlier release returned another type, whose shape the book did not compare with this one
+        if (Shape?.Guard?.WhyUnreadable(stored.Data.Span) is not null)
+            return outcome;
         try
         {
             return accepted with { Result = _form.Read(stored.Data.Span) };

@@ -301,8 +301,12 @@ internal sealed class BookModelBuilder
             return null;
         foreach (var aggregate in _aggregates.Values.Concat(_engineAggregates))
             aggregate.Complete(forms.OfState(aggregate), codec);
+        var surroundings = new FoldSurroundings(codec);
         foreach (var aggregate in _aggregates.Values)
-            aggregate.Fold = aggregate.BuiltFold = FoldIdentity.Of(aggregate, codec.Registered, Warnings.Add);
+        {
+            aggregate.BuiltFold = FoldIdentity.Of(aggregate, codec.Registered, Warnings.Add, out var code);
+            aggregate.Fold = aggregate.BuiltFold.Within(surroundings.Of(aggregate, code));
+        }
         foreach (var result in results)
             result.Complete(forms.OfResult(result.Type));
         foreach (var command in _commands.Values)
@@ -312,7 +316,7 @@ internal sealed class BookModelBuilder
         }
         var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes)
             .Compile(_events, _aggregates.Values, _commands.Values, _queries.Values)
-            with { HasTimers = HasTimers || HasOutbox, IsTrial = IsTrial, Keys = [.. KeysOf(codec)] };
+            with { HasTimers = HasTimers || HasOutbox, IsTrial = IsTrial, Keys = [.. KeysOf(codec)], Guards = codec.Guards };
         return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)
         {
             Behaviors = [.. _behaviors],
@@ -322,7 +326,10 @@ internal sealed class BookModelBuilder
     }
 
     private IEnumerable<KeyShape> KeysOf(EventCodec codec) => _aggregates.Values.Where(aggregate => aggregate.KeyUses.Count > 0)
-        .Select(aggregate => new KeyShape(StoredKind.Keys, aggregate.Category, aggregate.KeyUses.ToArray().Select(use => use())))
+        .Select(aggregate => new KeyShape(StoredKind.Keys, aggregate.Category, aggregate.KeyUses.ToArray().Select(use => use()))
+        {
+            Properties = [.. aggregate.KeyProperties],
+        })
         .Concat(_features.SelectMany(feature => feature.KeysOf(this, codec))).Concat(HostKeys);
 
     private EventCodec CodecOf(StoredForms forms)

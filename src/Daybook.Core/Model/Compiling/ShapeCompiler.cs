@@ -1,8 +1,9 @@
+using System.Text.Json;
 using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Model;
 
-/// <summary>Collects the shapes of the types that a model stores or sends. What a custom serializer stores is not known.</summary>
+/// <summary>Collects the shapes of the types that a model stores or sends.</summary>
 /// <param name="serializer">The serializer of the book.</param>
 /// <param name="known">The shapes of other releases.</param>
 /// <param name="upcasts">The type that each upcast returns, by the type that it takes.</param>
@@ -10,6 +11,7 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
 {
     private readonly List<TypeShape> _types = [];
     private readonly List<NamedAggregates> _commands = [];
+    private JsonSerializerOptions? _custom;
 
     public ModelShapes Compile(IEnumerable<KeyValuePair<string, Type>> events, IEnumerable<AggregateModel> aggregates,
         IReadOnlyCollection<CommandBinding> commands, IReadOnlyCollection<CommandBinding> queries)
@@ -57,18 +59,23 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
 
     private static bool IsOfDaybook(Type type) => type.Assembly == typeof(Decision).Assembly || type.Assembly == typeof(BookModel).Assembly;
 
+    /// <returns>Null if the stored form is not known to follow the shape.</returns>
     private TypeShape? Add(StoredKind kind, string name, Type type, long? fingerprint = null, bool hasNamesake = false,
         IEventSerializer? own = null, bool isOnlySent = false)
     {
-        if ((own ?? serializer) is not JsonEventSerializer json)
+        var json = (own ?? serializer) as JsonEventSerializer;
+        if (json is null && TypeReflection.IsSupported)
+            _custom ??= CustomContracts.NewOptions();
+        if ((json?.Options ?? (kind == StoredKind.Command ? null : _custom)) is not { } options)
             return null;
-        _types.Add(new TypeShape(kind, name, type, json.Options)
+        _types.Add(new TypeShape(kind, name, type, options)
         {
+            IsOfCustomSerializer = json is null,
             Fingerprint = fingerprint,
             HasNamesake = hasNamesake,
             IsOnlySent = isOnlySent,
             FillsMissing = kind == StoredKind.Event && upcasts.GetValueOrDefault(type) == type,
         });
-        return _types[^1];
+        return json is null ? null : _types[^1];
     }
 }

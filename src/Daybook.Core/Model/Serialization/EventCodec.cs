@@ -28,6 +28,9 @@ internal sealed class EventCodec(
     /// <summary>Whether <see cref="Transform"/> changes any value that is written. If not, writing never calls it.</summary>
     public bool Transforms { get; private set; }
 
+    /// <inheritdoc cref="ReadGuards"/>
+    public ReadGuards Guards { get; } = new();
+
     /// <summary>Which stored names are versions of one event.</summary>
     public EventVersions Versions { get; init; } = EventVersions.None;
 
@@ -212,8 +215,23 @@ internal sealed class EventCodec(
         ? tagged.Streams[0] == stream.Value && IsShown(tagged.Event, stream)
         : !EngineEvents.Has(written is EventData raw ? raw.Type : TypeOf(written).Name);
 
+    /// <summary>Loads what is needed to read events: the keys of their personal data, and the shapes of newer releases.</summary>
+    public ValueTask PrepareAsync(IEnumerable<RecordedEvent> events, CancellationToken cancellationToken) =>
+        Guards.IsFollowing ? PrepareSharedAsync(events, cancellationToken) : Transform.PrepareAsync(events, cancellationToken);
+
+    /// <inheritdoc cref="PrepareAsync(IEnumerable{RecordedEvent}, CancellationToken)"/>
+    public ValueTask PrepareAsync(RecordedEvent recorded, CancellationToken cancellationToken) =>
+        Guards.IsFollowing ? PrepareSharedAsync([recorded], cancellationToken) : Transform.PrepareAsync(recorded, cancellationToken);
+
+    private async ValueTask PrepareSharedAsync(IEnumerable<RecordedEvent> events, CancellationToken cancellationToken)
+    {
+        await Transform.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
+        await Guards.PrepareAsync(events, Transform, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Reads a body back and brings it up to date.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/> for a name that is not registered.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/> for a name that is not registered, or a value of a newer
+    /// release that this one would misread.</exception>
     public object Read(RecordedEvent recorded) =>
         Upcast(ReadWithoutUpcasts(recorded.Type, recorded.Data.Span), UpcastsTakeContext ? EventOrigin.Of(recorded) : default);
 
@@ -224,9 +242,21 @@ internal sealed class EventCodec(
     /// <inheritdoc cref="Read(RecordedEvent)" path="/exception"/>
     public object ReadWithoutUpcasts(string type, ReadOnlySpan<byte> data) =>
         _byName.TryGetValue(type, out var clr)
-            ? Deserialize(clr, data)
+            ? Guards.GuardedEvent(type) is { } guarded ? ReadGuarded(guarded, Transform.Open(clr, data)) : Deserialize(clr, data)
             : throw new DaybookException(ErrorCode.UnknownType,
                 $"No event type is registered under the name '{type}'. {Cure}");
+
+    private object ReadGuarded(TypeShape type, ReadOnlySpan<byte> body)
+    {
+        var guard = type.Guard;
+        if (guard?.WhyUnreadable(body) is { } why)
+            throw new DaybookException(ErrorCode.UnknownType, why);
+        var value = DeserializeOpen(type.Type, body);
+        return type.IsOfCustomSerializer && body is not [(byte)'{', ..]
+            && guard?.WhyUnreadable(body, value, () => Encode(value).Data.ToArray()) is { } loss
+                ? throw new DaybookException(ErrorCode.UnknownType, loss)
+                : value;
+    }
 
     /// <summary>What to do about an event whose stored name is not registered.</summary>
     public const string Cure = "Register the type (AddEvent<T>, or AddHandlersFrom<T> for its assembly) or an upcast from it " +
@@ -237,8 +267,9 @@ internal sealed class EventCodec(
         [.. _byName.Where(named => which(named.Value)).Select(named => (named.Key, named.Value))];
 
     /// <summary>Reads a stored body, without upcasts.</summary>
-    public object Deserialize(Type type, ReadOnlySpan<byte> data) =>
-        serializer.Deserialize(type, Transform.Open(type, data))
+    public object Deserialize(Type type, ReadOnlySpan<byte> data) => DeserializeOpen(type, Transform.Open(type, data));
+
+    private object DeserializeOpen(Type type, ReadOnlySpan<byte> body) => serializer.Deserialize(type, body)
         ?? throw new DaybookException(ErrorCode.Corrupted, $"The serializer returned null for an event of type '{type}'.");
 
     private object ReadBack(Type type, ReadOnlySpan<byte> data, string how)

@@ -26,6 +26,7 @@ public sealed class JsonEventSerializer : IEventSerializer
     public JsonEventSerializer(params IReadOnlyList<IJsonTypeInfoResolver> resolvers)
     {
         ArgumentNullException.ThrowIfNull(resolvers);
+        Resolvers = [.. resolvers];
         _options = new JsonSerializerOptions(JsonSerializerDefaults.Web)
         {
             AllowOutOfOrderMetadataProperties = true, // a body that was stored as jsonb has its type discriminator anywhere
@@ -45,6 +46,9 @@ public sealed class JsonEventSerializer : IEventSerializer
     /// <summary>The same codec for states that are stored with their private members.</summary>
     internal JsonEventSerializer WithPrivateMembers => field ??= new(
         new JsonSerializerOptions(_options) { TypeInfoResolver = _options.TypeInfoResolver!.WithAddedModifier(PrivateMembers.Restore) });
+
+    /// <summary>The resolvers that it was given.</summary>
+    internal IReadOnlyList<IJsonTypeInfoResolver> Resolvers { get; } = [];
 
     internal JsonSerializerOptions Options => _options;
 

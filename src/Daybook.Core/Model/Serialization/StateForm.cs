@@ -108,7 +108,7 @@ internal class StateForm(Type type, IEventSerializer? serializer)
     /// <param name="fingerprint">The fingerprint of the type that wrote it.</param>
     /// <param name="hasSameProperties">See <see cref="IsFaithful"/>.</param>
     public bool CanReplaceEvents(ReadOnlyMemory<byte> bytes, long fingerprint, bool hasSameProperties) =>
-        ChangesSince(fingerprint)?.In(bytes.Span) switch
+        WhyNewer(bytes.Span) is null && ChangesSince(fingerprint)?.In(bytes.Span) switch
         {
             [] => true,
             { } changes when Array.Exists(changes, change => change.Effect is ShapeEffect.Meaning or ShapeEffect.Misread) => false,
@@ -116,8 +116,12 @@ internal class StateForm(Type type, IEventSerializer? serializer)
         };
 
     /// <summary>How the type has changed since a snapshot was written, for a message; empty if that is not known.</summary>
-    public string Explain(long fingerprint) =>
-        ChangesSince(fingerprint)?.All is [_, ..] changes ? $" {Shapes!.Value.Own.Explain(changes)}" : "";
+    public string Explain(ReadOnlySpan<byte> bytes, long fingerprint) => WhyNewer(bytes) is { } why ? $" {why}"
+        : ChangesSince(fingerprint)?.All is [_, ..] changes ? $" {Shapes!.Value.Own.Explain(changes)}" : "";
+
+    /// <summary>Whether a state that another release has made holds a number that one of its enums does not define.</summary>
+    public bool HasUnknownEnumMember(object state) => Shapes?.Own.Detailed is { } shape && Serialized(state) is var bytes
+        && !BodyMatch.Is(shape, bytes) && BodyMatch.Is(shape, bytes, anyEnum: true);
 
     /// <summary>Whether a stored form can be read, and what is read is stored as the same again.</summary>
     /// <param name="bytes">The stored form.</param>
@@ -152,6 +156,8 @@ internal class StateForm(Type type, IEventSerializer? serializer)
 
     protected DaybookException CannotStore(string? why) =>
         new(ErrorCode.HandlerFailed, $"A state of type '{type}' cannot be stored. {why}");
+
+    private string? WhyNewer(ReadOnlySpan<byte> bytes) => Shapes?.Own.Guard?.WhyUnreadable(bytes);
 
     private ValueChanges? ChangesSince(long fingerprint) => Shapes is var (own, known) ? known.ChangesSince(fingerprint, own) : null;
 }

@@ -27,7 +27,7 @@ internal sealed class StoredShapes(BookModel model, ShapePlan plan)
             _reported.Add(type);
             return error;
         }
-        if (plan.Accepted.Contains(type.Name))
+        if (plan.Accepted.Contains(type.Name) || type.IsOfCustomSerializer)
             return null;
         // The event may be older than the book's first record of shapes.
         var body = model.Codec.Transform.Open(model.Codec.TypeOf(new EventData(recorded.Type, recorded.Data))!, recorded.Data.Span);

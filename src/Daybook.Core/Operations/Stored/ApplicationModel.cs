@@ -75,11 +75,9 @@ internal sealed class ApplicationModel(string path, BookModel code)
     /// <returns>A warning, if there is a reason for one.</returns>
     private string[] FollowRecordedFold(AggregateModel aggregate, IReadOnlyList<RecordedShape> recorded)
     {
-        var fingerprints = FoldChanges.FingerprintsOf(aggregate, recorded);
-        var last = fingerprints.Count == 0 || fingerprints.Exists(aggregate.Trusts) ? null : aggregate.FoldOf(fingerprints[^1]);
-        if (last is not null)
+        var last = FoldChanges.Replaced(aggregate, recorded)?.Fingerprint is { } fingerprint ? aggregate.FoldOf(fingerprint) : null;
+        if (last is not (null or 0))
             aggregate.Fold = new FoldIdentity(last.Value);
-        FoldChanges.ContinueUnrecorded(aggregate, recorded, isShared: false);
         return last is null or 0 ? []
             : [$"No release that has opened the book folds '{aggregate.Category}' as '{path}' does by itself: it is another build, or " +
                 "the application has upcasts, which the tool does not run. The application's snapshots are used."];

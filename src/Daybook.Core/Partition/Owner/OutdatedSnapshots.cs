@@ -20,7 +20,7 @@ internal sealed partial class OutdatedSnapshots(PartitionServices services, Acti
             post(new SnapshotRequest(new StreamId(stream), model) { Replaces = view.Snapshot });
         if (model.FoldOf(fingerprint) is { } fold && _logged.Observe((model.Category, 1272), out _))
         {
-            var declaration = model.Fold.DeclarationFor(fold);
+            var declaration = model.Fold.DeclarationForSnapshot(fold);
             LogRefolded(_logger, stream, model.StateType.Name, declaration);
         }
     }

@@ -41,7 +41,8 @@ internal static class PreparedStates
         {
             foreach (var written in write.Events)
             {
-                if ((written is TaggedEvent tagged ? tagged.Event : written) is not EventData stored)
+                if ((written is TaggedEvent tagged ? tagged.Event : written) is not EventData stored
+                    || model.Codec.Guards.MayBeNewer(stored.Type, stored.Data.Span, model.Codec.Transform))
                     return write;
                 var place = new EventContext(write.Stream, new StreamVersion(version++), null!);
                 if (model.Codec.IsIgnored(stored.Type))

@@ -52,6 +52,8 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated)
         {
+            if (model.FoldOf(sent.Fingerprint) is null && !sent.IsInexact) // the owner may have started after this process
+                await model.Codec.Guards.RefreshAsync(cancellationToken).ConfigureAwait(false);
             return model.CanReplaceEvents(sent.Bytes, sent.Fingerprint)
                 ? model.Stamped(model.Form.ReadKept(sent.Bytes, isVerified: false), stream, version)
                 : throw new DaybookException(ErrorCode.Truncated,
@@ -74,7 +76,7 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         }
         catch (DaybookException e) when (e is { IsTransient: false, Code: not ErrorCode.Closed })
         {
-            if (NarrowedState.Of(sent.Bytes, model.Form) is { } narrowed)
+            if (NarrowedState.Of(sent.Bytes, model.Form) is { } narrowed && !model.Form.HasUnknownEnumMember(narrowed))
                 return narrowed;
             throw;
         }

@@ -15,7 +15,7 @@ internal sealed record RuleChange(Type Type, string Text)
         where changes.Length > 0
         select new RuleChange(aggregate.StateType,
             $"State '{aggregate.StateType}': {changes}. Its aggregates are folded again, but those whose events are deleted keep their " +
-            "snapshots. In a trimmed program, raise its Version.");
+            "snapshots.");
 
     public static IEnumerable<RuleChange> OfHandlers(BookModel model) =>
         from command in model.Commands

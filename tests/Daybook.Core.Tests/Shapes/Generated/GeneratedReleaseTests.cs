@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using System.Text.Json;
 using Daybook.Core.Model;
 using Xunit.Abstractions;
@@ -35,6 +36,10 @@ public sealed class GeneratedReleaseTests(ITestOutputHelper output)
     public void Unchanged_type_is_never_refused_and_adds_no_record() =>
         ExpectNone(Trials(Tier.Size(12, SoakSeeds)).Where(trial => trial is { IsUnchanged: true, Findings: [_, ..] }));
 
+    [Fact]
+    public void Release_that_is_rolled_back_to_fails_what_it_would_misread_and_nothing_of_its_own() =>
+        ExpectNone(Trials(Tier.Size(12, SoakSeeds)).Where(trial => trial.RollbackFault is not null));
+
     /// <summary>Seeds a bug: without this rule, the check would admit a release that misreads.</summary>
     [Theory, Soak]
     [InlineData("a base64 string")]
@@ -58,15 +63,24 @@ public sealed class GeneratedReleaseTests(ITestOutputHelper output)
         var (random, records, stored) = (new Random(seed), new List<RecordedShape>(), new List<(string Json, List<object?> Meanings)>());
         var generator = new SpecGenerator(random);
         var running = generator.Object();
+        Release? previous = null;
         for (var number = 0; number < Releases; number++)
         {
             var release = new Release(number == 0 ? running : generator.Change(running), random);
             var plan = release.Compare(records);
             string[] findings = [.. plan.Mismatches.Concat(plan.Rollbacks).SelectMany(found => found.Changes, (_, change) => change.Text)];
             var misreading = stored.Select(value => release.Misreading(value.Json, value.Meanings)).OfType<string>().FirstOrDefault();
-            yield return new(seed, number, false, findings, misreading) { Shapes = [.. records, release.Shape.ToRecord()] };
-            if (findings.Length > 0 || misreading is not null)
+            var isAdmitted = findings.Length == 0 && misreading is null;
+            yield return new(seed, number, false, findings, misreading)
+            {
+                Shapes = [.. records, release.Shape.ToRecord()],
+                RollbackFault = isAdmitted
+                    ? previous?.FaultAfterRollback(release, records, plan.Additions, stored.Select(each => each.Json))
+                    : null,
+            };
+            if (!isAdmitted)
                 continue;
+            previous = release;
             records.AddRange(plan.Additions);
             stored.AddRange(Enumerable.Range(0, ValuesPerRelease).Select(_ => (release.Write(), new List<object?>())));
             stored.ForEach(value => value.Meanings.Add(release.Read(value.Json)));
@@ -81,7 +95,9 @@ public sealed class GeneratedReleaseTests(ITestOutputHelper output)
     {
         public RecordedShape[] Shapes { get; init; } = [];
 
-        public override string ToString() => $"Seed {Seed}, release {Release}: {Misreading} {string.Join(' ', Findings)}" +
+        public string? RollbackFault { get; init; }
+
+        public override string ToString() => $"Seed {Seed}, release {Release}: {Misreading}{RollbackFault} {string.Join(' ', Findings)}" +
             string.Concat(Shapes.Select(shape => $"\n    {shape.Text} {shape.Details}"));
     }
 
@@ -102,6 +118,22 @@ public sealed class GeneratedReleaseTests(ITestOutputHelper output)
         public string Write() => JsonSerializer.Serialize(_values.Make(Spec), _types.TypeOf(Spec), _types.Options);
 
         public object? Read(string json) => _values.MeaningOf(Spec, JsonSerializer.Deserialize(json, _types.TypeOf(Spec), _types.Options));
+
+        /// <summary>A value that fails to deserialize is no fault, because nothing is decided on it.</summary>
+        public string? FaultAfterRollback(Release newer, List<RecordedShape> before, List<RecordedShape> added, IEnumerable<string> stored)
+        {
+            if (added.Exists(shape => before.Exists(shape.IsSame))
+                || !before[^1].IsSame(before.Last(each => before.Find(each.IsSame) == (object)each)))
+                return null; // one of the two returns to an earlier shape, which the records cannot tell from a rollback
+            var guard = ValueGuard.Of(Shape, [.. before, .. added], new());
+            string? WhyUnreadable(string json) => guard?.WhyUnreadable(Encoding.UTF8.GetBytes(json));
+
+            var lost = stored.Select(json => WhyUnreadable(json) is { } why ? $"{json} was read before: {why}" : null);
+            var misread = Enumerable.Range(0, ValuesPerRelease).Select(_ => newer.Write()).Where(json => WhyUnreadable(json) is null)
+                .Select(json => Misreading(json, [newer.Read(json)]))
+                .Where(fault => fault?.EndsWith("meaning.", StringComparison.Ordinal) == true);
+            return lost.Concat(misread).FirstOrDefault(fault => fault is not null);
+        }
 
         public string? Misreading(string json, List<object?> meanings)
         {

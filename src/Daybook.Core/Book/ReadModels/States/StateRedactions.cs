@@ -77,7 +77,7 @@ internal sealed class StateRedactions(CurrentModel models, IReadOnlyDictionary<T
             var isLater = recorded.Position.Offset > notice;
             if (isLater && recorded.Metadata.Time >= overlapEnd)
                 return;
-            await aggregate.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+            await aggregate.Codec.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
             kept = EventStreamReader.Fold(aggregate, kept, recorded, watch: null);
             if (isLater)
                 state.AddLater(kept);

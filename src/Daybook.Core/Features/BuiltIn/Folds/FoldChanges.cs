@@ -1,91 +1,64 @@
-using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
 
-/// <summary>
-/// Reports the folds that are new to a book, when it opens or a plugin is replaced. The book records each fingerprint with its state's
-/// shape. The first fold that it has recorded for a category also stands for the snapshots that name none.
-/// </summary>
+/// <summary>Finds the folds that are new to a book, which records each fingerprint with its state's shape.</summary>
 internal static partial class FoldChanges
 {
-    /// <summary>Call it before the book serves a model.</summary>
-    /// <param name="storage">The store of the book.</param>
+    /// <summary>
+    /// Marks a book in which Daybook 0.7.0 or later has recorded folds. Until then no changed fold is refused, because the upgrade may
+    /// come with another compiler, which changes folds too.
+    /// </summary>
+    public static RecordedShape Mark { get; } = new(StoredKind.Keys, "(folds)", TypeShape.IdOf("[]"), "[]");
+
+    /// <summary>Logs the changed folds of a release that was admitted.</summary>
     /// <param name="model">The release.</param>
     /// <param name="earlier">What the book had recorded before this release, oldest first.</param>
     /// <param name="logger">Receives the findings.</param>
-    /// <param name="cancellationToken">Stops reading.</param>
-    public static async ValueTask AdmitAsync(
-        StoredBook storage, BookModel model, IReadOnlyList<RecordedShape> earlier, ILogger logger, CancellationToken cancellationToken)
+    public static void Report(BookModel model, IReadOnlyList<RecordedShape> earlier, ILogger logger)
     {
-        bool? lacksEvents = null;
-        foreach (var aggregate in model.Aggregates.Where(each => each.Dependency is null && each.Form.IsStored))
+        foreach (var aggregate in model.Aggregates.Where(each => each.Fold.Unverified is null)) // the model has a warning for the others
         {
-            // Without a recorded shape, 0.2.0 cannot tell that it may use a snapshot with a new fingerprint in place of deleted events.
-            if (storage.Level < BookLevels.V03 && aggregate.Form.Shapes is null && !aggregate.Fold.IsVersioned)
-                aggregate.Fold = FoldIdentity.Unknown;
-            var former = FormerFold(aggregate, earlier);
-            ContinueUnrecorded(aggregate, earlier, isShared: storage.Level < BookLevels.V03);
-            if (former is null || aggregate.Fold.Unverified is not null) // the model has a warning for the latter
-                continue;
-            var declaration = aggregate.Fold.DeclarationFor(former.Value);
-            if (aggregate.Fold.Matches(former.Value))
-                LogUnrecorded(logger, aggregate.StateType.Name);
-            else if (lacksEvents ??= await LacksEventsAsync(storage, cancellationToken).ConfigureAwait(false))
-                LogChangedWithoutEvents(logger, aggregate.StateType.Name, declaration);
-            else
-                LogChanged(logger, aggregate.StateType.Name, declaration);
+            if (Replaced(aggregate, earlier)?.Fingerprint is { } last && aggregate.FoldOf(last) is { } former)
+                LogChanged(logger, aggregate.StateType.Name, aggregate.Fold.DeclarationFor(former));
         }
     }
 
-    /// <summary>Has the first fold of a category trust the snapshots of earlier versions of Daybook. Otherwise an upgrade would fold every
-    /// aggregate in use from its first event, and so would each takeover between the two versions.</summary>
-    public static void ContinueUnrecorded(AggregateModel aggregate, IReadOnlyList<RecordedShape> recorded, bool isShared)
+    /// <summary>The last record of a state, if no release has had its present fold. A rollback therefore has none.</summary>
+    public static RecordedShape? Replaced(AggregateModel aggregate, IReadOnlyList<RecordedShape> earlier)
     {
-        if (aggregate.Form.Shapes is null || aggregate.Fold is { IsVersioned: true } or { Unverified: not null }
-            || aggregate.Fold.Matches(0))
-            return;
-        var withFolds = FingerprintsOf(aggregate, recorded.Where(shape => shape.Details is not null)); // 0.2.0 records no details
-        if (withFolds is [] || aggregate.Trusts(withFolds[0]))
-            aggregate.Fold = aggregate.Fold.ContinuingUnrecorded(isShared);
+        if (aggregate.Dependency is not null || !aggregate.Form.IsStored)
+            return null;
+        var records = earlier.Where(shape => shape is { Kind: StoredKind.State, Fingerprint: not null } && shape.Name == aggregate.Category)
+            .ToList();
+        return records.Exists(shape => shape.Fingerprint == aggregate.RecordedFingerprint
+            || (aggregate.FoldOf(shape.Fingerprint!.Value) is { } fold && aggregate.BuiltFold.Matches(fold)))
+            ? null
+            : records.LastOrDefault();
     }
 
-    /// <summary>The fingerprints with which releases have opened the book, oldest first.</summary>
-    public static List<long> FingerprintsOf(AggregateModel aggregate, IEnumerable<RecordedShape> recorded) =>
-    [
-        .. recorded.Where(shape => shape.Kind == StoredKind.State && shape.Name == aggregate.Category)
-            .Select(shape => shape.Fingerprint).OfType<long>(),
-    ];
-
-    /// <summary>The last recorded fold of the same shape; null if there is none, or the aggregate's own is known already.</summary>
-    private static uint? FormerFold(AggregateModel aggregate, IReadOnlyList<RecordedShape> earlier) =>
-        FingerprintsOf(aggregate, earlier) is [.., var last] all && !all.Exists(aggregate.Trusts) ? aggregate.FoldOf(last) : null;
-
-    /// <summary>The fold is recorded by now, so the next start would say nothing. A failure therefore counts as a reason to warn.</summary>
-    private static async ValueTask<bool> LacksEventsAsync(StoredBook storage, CancellationToken cancellationToken)
+    /// <summary>The refusal of a changed fold, for a book in which some of its aggregates have lost events.</summary>
+    /// <returns>Null if the application has not changed the fold, or accepts the change.</returns>
+    public static string? RefusalOf(AggregateModel aggregate, ModelShapes shapes, IReadOnlyList<RecordedShape> earlier)
     {
-        try
-        {
-            return await storage.ReadJournalsAsync(cancellationToken)
-                .AnyAsync((journal, token) => journal.LacksEventsAsync(token), cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException)
-        {
-            return true;
-        }
+        // A state that is overwritten does not depend on its earlier events.
+        if (Replaced(aggregate, earlier) is not { Fingerprint: { } last } || aggregate.IsOverwritten
+            || CodeOrigin.IsDaybook(aggregate.StateType.Assembly))
+            return null;
+        var former = aggregate.FoldOf(last);
+        var id = TypeShape.IdOf(FormattableString.Invariant($"fold {aggregate.RecordedFingerprint}"));
+        var acceptsNewShape = aggregate.Form.Shapes is var (own, _) && shapes.Known.IsAccepted(own)
+            && !earlier.Any(shape => KnownShapes.Describes(shape, own) && shape.Id == own.Id);
+        if (acceptsNewShape || shapes.Known.IsAccepted(aggregate.Category, id))
+            return null;
+        var harmless = former is null || aggregate.Fold.Unverified is not null ? ""
+            : $"If both folds give the same states, mark the type with {aggregate.Fold.DeclarationFor(former.Value)}. ";
+        return $"Such an aggregate would keep the state that the old code has made. {harmless}If the new code may apply only to its " +
+            $"later events, call AcceptShape(\"{aggregate.Category}\", \"{id}\") on the builder.";
     }
-
-    [LoggerMessage(1269, LogLevel.Information, "The snapshots of {State} do not name their fold, and are taken to be from the current " +
-        "code. If its Create or Apply methods have changed since they were written, raise the Version of its [Aggregate] attribute")]
-    private static partial void LogUnrecorded(ILogger logger, string state);
 
     [LoggerMessage(1270, LogLevel.Information, "The fold of {State} has changed, so each aggregate is rebuilt from its events when it " +
         "is next used. If the change is harmless, mark the type with {Declaration}")]
     private static partial void LogChanged(ILogger logger, string state, string declaration);
-
-    [LoggerMessage(1271, LogLevel.Warning, "The fold of {State} has changed, but the book has deleted events. Aggregates that have lost " +
-        "some keep their snapshots, and the others are rebuilt. If the change is harmless, mark the type with {Declaration}")]
-    private static partial void LogChangedWithoutEvents(ILogger logger, string state, string declaration);
 }

@@ -100,7 +100,7 @@ internal sealed class HotfixCheck(StoredBook storage, bool isOnlyWriter)
             var found = _open[i].Mismatch;
             if (found.Type.Kind != kind || !name.SequenceEqual(_open[i].Name))
                 continue;
-            if (AffectedValues.TryParse(body) is not { } value)
+            if (found.Type.IsOfCustomSerializer || AffectedValues.TryParse(body) is not { } value)
                 _unproved.Add(found);
             else if (found.Affects(value))
                 _open.RemoveAt(i);

@@ -17,6 +17,9 @@ internal sealed class KeyCheck(ModelShapes model, StoredStreams? streams)
     /// <summary>The changes that are only reported, such as those of a rollback.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>The categories whose keys a later release has changed, each with the error of its commands.</summary>
+    public Dictionary<string, string> Outdated { get; } = [];
+
     /// <param name="recorded">The book's keys, oldest first.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     public async ValueTask RunAsync(IReadOnlyList<RecordedShape> recorded, CancellationToken cancellationToken)
@@ -29,8 +32,24 @@ internal sealed class KeyCheck(ModelShapes model, StoredStreams? streams)
             if (own < 0)
                 await CheckNewAsync(keys, Since(history, each => each.Supersedes is not null), cancellationToken).ConfigureAwait(false);
             else
-                CheckRollback(keys, history[(own + 1)..]);
+                CheckRollback(keys, history[own], history[(own + 1)..]);
         }
+        await new GetterCheck(model, this).RunAsync(recorded, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether this release accepts a change to the form of keys, which covers their getters too.</summary>
+    public bool HasAccepted(KeyShape keys) =>
+        Additions.Exists(each => each.Kind == keys.Kind && each.Name == keys.Name && each.Supersedes == Supersession.Accepted);
+
+    /// <summary>Reports that a later release has other keys, unless the application accepts that.</summary>
+    public void NoteRollback(KeyShape keys, string change, string name, string id)
+    {
+        if (model.Known.IsAccepted(name, id))
+            return;
+        var refusal = keys.Kind == StoredKind.Keys ? ", so it refuses the commands of that category. Deploy the later release" : "";
+        Warnings.Add($"{keys.Describe(change)} This release has the earlier form{refusal}. {KeyShape.AcceptanceOf(name, id)}");
+        if (keys.Kind == StoredKind.Keys)
+            Outdated[keys.Name] = Warnings[^1];
     }
 
     private static List<RecordedShape> Since(List<RecordedShape> history, Predicate<RecordedShape> start) =>
@@ -44,13 +63,15 @@ internal sealed class KeyCheck(ModelShapes model, StoredStreams? streams)
     private static bool FollowsRollback(KeyShape keys, List<RecordedShape> history) =>
         !keys.HasFormsOf(history[^1]) && history.Exists(earlier => keys.HasFormsOf(earlier) && ChangeOf(keys, [earlier]) is null);
 
-    private void CheckRollback(KeyShape keys, List<RecordedShape> later)
+    private void CheckRollback(KeyShape keys, RecordedShape own, List<RecordedShape> later)
     {
         if (later.FindLast(each => each.Supersedes is not null) is not { } accepted)
             return;
         var change = new KeyComparison(isLatest: true).ChangeOf(keys.Uses, KeyShape.Parse(accepted));
-        if (change is not null && !model.Known.IsAccepted(keys.Name, keys.AcceptedId))
-            Warnings.Add($"{keys.Describe(change)} This release has the earlier form. {keys.Acceptance}");
+        // The call that has admitted this release must not cover a rollback to it.
+        var id = own.Supersedes == Supersession.Accepted ? TypeShape.IdOf(keys.AcceptedId + accepted.Id) : keys.AcceptedId;
+        if (change is not null)
+            NoteRollback(keys, change, keys.Name, id);
     }
 
     private async ValueTask CheckNewAsync(KeyShape keys, List<RecordedShape> history, CancellationToken cancellationToken)
@@ -70,7 +91,7 @@ internal sealed class KeyCheck(ModelShapes model, StoredStreams? streams)
     }
 
     /// <summary>Any stream may have had a tagged or personal event, and an open transaction may create one.</summary>
-    private async ValueTask<bool> IsUnusedAsync(KeyShape keys, CancellationToken cancellationToken)
+    public async ValueTask<bool> IsUnusedAsync(KeyShape keys, CancellationToken cancellationToken)
     {
         var prefix = keys.Kind == StoredKind.Keys ? $"{keys.Name}/" : "";
         return streams is not null && await streams.VisitAllAsync(IsEmptyAsync, cancellationToken).ConfigureAwait(false);

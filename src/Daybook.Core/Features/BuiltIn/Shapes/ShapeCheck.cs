@@ -35,6 +35,9 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <summary>The same for keys.</summary>
     public IReadOnlyList<RecordedShape> EarlierKeys { get; private set; } = [];
 
+    /// <summary>The error for the commands of a category whose keys a later release has changed; null if none has.</summary>
+    public string? WhyKeysAreOutdated(string category) => _accepted?.Keys.Outdated.GetValueOrDefault(category);
+
     /// <summary>Compares, and writes nothing.</summary>
     /// <exception cref="DaybookException">The records cannot be read.</exception>
     public async ValueTask<(ShapePlan Plan, ShapeRecords Records)> CompareAsync(CancellationToken cancellationToken)
@@ -53,6 +56,9 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         }
         var hotfixes = new HotfixCheck(storage, isOnlyWriter: storage.Ledgers.ListsLocally && !IsWriting);
         (await hotfixes.HarmlessAsync(plan.Mismatches, cancellationToken).ConfigureAwait(false)).ForEach(plan.Tolerate);
+        List<RecordedShape> admitted = [.. records.Shapes, .. plan.Additions];
+        model.Known.LearnReplacements(admitted);
+        model.Guards.Learn(model, admitted);
         return (plan, records);
     }
 
@@ -75,11 +81,13 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         var (plan, found) = await CompareAsync(cancellationToken).ConfigureAwait(false);
         var keys = await CompareKeysAsync(found, cancellationToken).ConfigureAwait(false);
         var refusals = keys.Refusals.Select(each => each.Message).Prepend(plan.Refusal).OfType<string>().ToList();
+        if (Snapshots is not null)
+            refusals.AddRange(await Snapshots.RefusalsAsync(plan.ChangedStates, found, cancellationToken).ConfigureAwait(false));
         if (refusals.Count > 0)
             throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', refusals));
         plan.Additions.AddRange(keys.Additions);
-        if (Snapshots is not null)
-            await Snapshots.RequireReadableAsync(plan.ChangedStates, cancellationToken).ConfigureAwait(false);
+        if (model.Types.Any(type => type.Kind == StoredKind.State) && !found.Keys.Contains(FoldChanges.Mark))
+            plan.Additions.Add(FoldChanges.Mark);
         if (Renames is not null)
             await Renames.RequireNoneAsync(logger, cancellationToken).ConfigureAwait(false);
         _accepted = (plan, found, keys);
@@ -103,7 +111,7 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         }
     }
 
-    [LoggerMessage(1210, LogLevel.Warning, "This release may misread values that another release has stored: {Finding}")]
+    [LoggerMessage(1210, LogLevel.Warning, "This release cannot read some values that another release may have stored: {Finding}")]
     private static partial void LogRollback(ILogger logger, string finding);
 
     [LoggerMessage(1212, LogLevel.Warning, "This release may not find data that another release has stored: {Finding}")]

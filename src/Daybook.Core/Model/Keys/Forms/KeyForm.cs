@@ -18,7 +18,13 @@ internal sealed record KeyForm(string Kind)
     /// <summary>The text depends on the type that the key has at run time.</summary>
     public const string Any = "any";
 
-    /// <summary>The text of a constant, or the class name of a type that formats itself.</summary>
+    /// <summary>Describes a <see cref="KeyGetter"/> that returns the value which it was given.</summary>
+    public const string Given = "given";
+
+    /// <summary>Describes any other getter.</summary>
+    public const string Computed = "computed";
+
+    /// <summary>The text of a constant, the class name of a type that formats itself, or the hash of a getter's code.</summary>
     public string? Name { get; init; }
 
     /// <summary>Its name in a composite key; null if it has none.</summary>

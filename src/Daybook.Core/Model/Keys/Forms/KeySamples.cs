@@ -82,7 +82,8 @@ internal static class KeySamples
     /// </summary>
     private static string[] MembersOf(Type type) => [.. Enum.GetNames(type).Order(StringComparer.Ordinal).Take(MostEnumMembers)];
 
-    private static object? ValueOf(Type type, int number, int member = 0)
+    /// <returns>Null if the type is no single value.</returns>
+    public static object? ValueOf(Type type, int number, int member = 0)
     {
         if (type.IsEnum)
             return MembersOf(type) is [_, ..] names ? Enum.Parse(type, names[member % names.Length]) : null;

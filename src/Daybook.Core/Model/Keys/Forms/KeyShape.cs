@@ -15,14 +15,23 @@ internal sealed class KeyShape(StoredKind kind, string name, IEnumerable<KeyUse>
     /// <summary>The uses, in an order that does not depend on the order of registration.</summary>
     public KeyUse[] Uses => field ??= [.. uses.DistinctBy(TextOf).OrderBy(TextOf, StringComparer.Ordinal)];
 
+    /// <summary>The properties of commands and events that hold the keys.</summary>
+    public IReadOnlyList<(Type Owner, string Name)> Properties { get; init; } = [];
+
+    /// <summary>How these compute the keys; empty in a trimmed program.</summary>
+    public KeyUse[] Getters => field ??= [.. DescribeGetters().OrderBy(use => use.Site + use.Form.Name, StringComparer.Ordinal)];
+
     public string Text => field ??= JsonSerializer.Serialize(Uses, KeyFormJson.Default.KeyUseArray);
 
     /// <summary>The id for <c>AcceptShape</c>. It leaves out the sites, so that a new command does not change it.</summary>
     public string AcceptedId => IdOf(Uses);
 
     /// <summary>The last sentence of a message about a change.</summary>
-    public string Acceptance =>
-        $"If every stored name stays the same, or this is intended, call AcceptShape(\"{name}\", \"{AcceptedId}\") on the builder.";
+    public string Acceptance => AcceptanceOf(name, AcceptedId);
+
+    /// <inheritdoc cref="Acceptance"/>
+    public static string AcceptanceOf(string name, string id) =>
+        $"If every stored name stays the same, or this is intended, call AcceptShape(\"{name}\", \"{id}\") on the builder.";
 
     /// <summary>The categories that an event names with an attribute.</summary>
     public static KeyShape OfCategories(StoredKind kind, string name, Type @event, IEnumerable<string> categories) =>
@@ -64,6 +73,15 @@ internal sealed class KeyShape(StoredKind kind, string name, IEnumerable<KeyUse>
             _ => "Restore the key's old form.",
         };
         return $"{Describe(change)} {remedy} {Acceptance}";
+    }
+
+    private IEnumerable<KeyUse> DescribeGetters()
+    {
+        foreach (var (owner, property) in Properties.Distinct())
+        {
+            if (TypeReflection.IsSupported && KeyGetter.Of(owner, property) is { } getter)
+                yield return getter;
+        }
     }
 
     private static string IdOf(KeyUse[] all) =>

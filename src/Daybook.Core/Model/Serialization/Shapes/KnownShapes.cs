@@ -16,6 +16,7 @@ internal sealed class KnownShapes
     private readonly ConcurrentDictionary<(string Id, long? Fingerprint, TypeShape Code), ValueChanges> _changes = new();
     private Func<(string, long?, TypeShape), ValueChanges>? _compare;
     private volatile IReadOnlyList<RecordedShape> _recorded = [];
+    private volatile RecordedShape[] _replacing = [];
 
     /// <summary>The recorded categories of states, each with the number of the first record that has it.</summary>
     public IReadOnlyDictionary<string, int> Categories { get; set; } = new Dictionary<string, int>();
@@ -49,6 +50,9 @@ internal sealed class KnownShapes
                 _firstIds.TryAdd(ClassOf(shape.Name), shape.Id);
         }
     }
+
+    /// <param name="all">The shapes of the book, and those that this release is about to record.</param>
+    public void LearnReplacements(IReadOnlyList<RecordedShape> all) => _replacing = [.. all.Where(shape => shape.Replaces)];
 
     /// <summary>Whether some release had an event with this stored name.</summary>
     public bool HasEvent(string name) => _recorded.Any(shape => shape.Kind == StoredKind.Event && shape.Name == name);
@@ -87,7 +91,8 @@ internal sealed class KnownShapes
         var (id, fingerprint, code) = key;
         bool Wrote(RecordedShape shape) => shape.Id == id && (fingerprint is null || shape.Fingerprint >> 32 == fingerprint >> 32);
         List<RecordedShape> history = [.. _recorded.Where(shape => Describes(shape, code))];
-        return history.Exists(Wrote) ? ValueChanges.Of(history, Wrote, code)
+        var replaces = Array.Exists(_replacing, shape => shape.Id == code.Id && Describes(shape, code));
+        return history.Exists(Wrote) ? ValueChanges.Of(history, Wrote, code, replaces)
             : ValueChanges.Of([_byId[id] with { Details = null, Supersedes = null }], _ => true, code);
     }
 

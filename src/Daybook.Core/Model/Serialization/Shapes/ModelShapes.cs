@@ -1,6 +1,6 @@
 namespace Daybook.Core.Model;
 
-/// <summary>The shapes of the application's types in one model. A model with a custom serializer has none.</summary>
+/// <summary>The shapes of the application's types in one model.</summary>
 /// <param name="Types">The types that the book may store or send.</param>
 /// <param name="Known">What the book has recorded, once it is open.</param>
 internal sealed record ModelShapes(IReadOnlyList<TypeShape> Types, KnownShapes Known)
@@ -10,6 +10,9 @@ internal sealed record ModelShapes(IReadOnlyList<TypeShape> Types, KnownShapes K
 
     /// <summary>The aggregates that each of the application's commands names, with any serializer.</summary>
     public IReadOnlyList<NamedAggregates> Commands { get; init; } = [];
+
+    /// <summary>Those of the model's codec.</summary>
+    public ReadGuards Guards { get; init; } = new();
 
     /// <summary>Whether the book stores commands for timers.</summary>
     public bool HasTimers { get; init; }

@@ -30,6 +30,10 @@ internal sealed record RecordedShape(StoredKind Kind, string Name, string Id, st
     /// <inheritdoc cref="TypeShape.HasNamesake"/>
     public bool HasNamesake { get; init; }
 
+    /// <summary>Whether a command or state has replaced a member with an unrelated one since Daybook 0.7.0. Values that earlier versions
+    /// have read despite such a change stay readable.</summary>
+    public bool Replaces { get; init; }
+
     /// <summary>How many parts of the text come before this one.</summary>
     public int Part { get; init; }
 

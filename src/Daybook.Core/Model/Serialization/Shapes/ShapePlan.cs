@@ -76,6 +76,9 @@ internal sealed class ShapePlan
         }
         var history = new ShapeHistory(records);
         var changes = isAccepted ? [] : history.ChangesOf(type);
+        // The values of a release that was rolled back are checked as they are read.
+        changes.RemoveAll(change => change.IsUnrelated
+            && (history.HasOpened(type) || history.WasRolledBack(change.Origin) || history.IsInherited(change)));
         var own = history.HasOpened(type) ? []
             : changes.FindAll(change => history.WasRolledBack(change.Origin) || !history.IsInherited(change));
         if (own.Count > 0)
@@ -92,17 +95,19 @@ internal sealed class ShapePlan
     /// <summary>Snapshots and stored commands name their shape, and are checked when they are read.</summary>
     private void RecordOnly(TypeShape type, List<RecordedShape> records)
     {
-        if (records.Contains(type.ToRecord()))
+        if (records.Exists(shape => shape with { Replaces = false } == type.ToRecord()))
             return;
-        Additions.Add(type.ToRecord());
         var history = new ShapeHistory(records);
-        if (type.IsOnlySent || _model.Known.IsAccepted(type) || history.HasOpened(type))
-            return;
+        var isChecked = !type.IsOnlySent && !_model.Known.IsAccepted(type) && !history.HasOpened(type);
+        var found = isChecked ? history.ChangesOf(type) : [];
+        var replaces = found.Exists(change => change.IsUnrelated && (records[^1].Replaces || !history.IsInherited(change)));
+        Additions.Add(type.ToRecord() with { Replaces = replaces });
+        found.RemoveAll(change => change.IsUnrelated && !replaces);
         // The last release has announced the changes before it, but an old timer may depend on its defaults.
         bool IsNew(ShapeChange change) => change.Origin == records.Count - 1 || change is { Sign: ShapeSign.Lacks, Code: not null };
-        if (type.Kind == StoredKind.Command && _model.HasTimers && history.ChangesOf(type).FindAll(IsNew) is [_, ..] changes)
+        if (type.Kind == StoredKind.Command && _model.HasTimers && found.FindAll(IsNew) is [_, ..] changes)
             Timers.Add(new(type, changes));
-        if (type.Kind == StoredKind.State && history.ChangesOf(type).Count > 0)
+        if (type.Kind == StoredKind.State && found.Count > 0)
             ChangedStates.Add(type);
     }
 }

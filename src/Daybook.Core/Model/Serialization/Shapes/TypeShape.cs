@@ -49,6 +49,15 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
     });
 
     private Lazy<string>? _details;
+    private volatile ValueGuard? _guard;
+
+    public Type Type => type;
+
+    /// <summary>Whether it describes only the .NET type, because the stored format is unknown.</summary>
+    public bool IsOfCustomSerializer { get; init; }
+
+    /// <summary>Checks stored values before they are read; null unless the book has a newer shape.</summary>
+    public ValueGuard? Guard { get => _guard; set => _guard = value; }
 
     public StoredKind Kind => kind;
 
@@ -63,8 +72,7 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
     public string Id => field ??= IdOf(Text);
 
     /// <summary>What the text leaves out. Finding it calls constructors and converters of the application.</summary>
-    public string Details =>
-        LazyInitializer.EnsureInitialized(ref _details, () => new(() => ShapeDetails.Of(ShapeInspector.Complete(Shape)))).Value;
+    public string Details => (_details ?? InspectLazily()).Value;
 
     /// <summary>The <see cref="Shape"/> with its facts.</summary>
     public Shape Detailed
@@ -104,6 +112,7 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
     /// <inheritdoc cref="Explain(IEnumerable{ShapeChange})"/>
     public string Explain(string changes, string? id = null) =>
         $"The {this} does not match its stored values. {changes} " +
+        (IsOfCustomSerializer ? "With a custom serializer, only the names in the code are compared. " : "") +
         (kind == StoredKind.Event ? "Or keep the old type, and add a new event type with an upcast. " : "") +
         $"If the change is intended, call AcceptShape(\"{name}\", \"{id ?? Id}\") on the builder.";
 
@@ -114,4 +123,7 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
         StoredKind.Command => $"command '{type}'",
         _ => $"state '{type}'",
     };
+
+    private Lazy<string> InspectLazily() => LazyInitializer.EnsureInitialized(
+        ref _details, () => new(() => ShapeDetails.Of(ShapeInspector.Complete(Shape, IsOfCustomSerializer))));
 }

@@ -12,13 +12,15 @@ internal sealed class ValueChanges(ShapeChange[] all, Shape[] shapes)
     /// <param name="records">The shapes of the type, oldest first.</param>
     /// <param name="wrote">Whether a shape may have written the value.</param>
     /// <param name="code">The type that reads it.</param>
-    public static ValueChanges Of(List<RecordedShape> records, Predicate<RecordedShape> wrote, TypeShape code)
+    /// <param name="replaces">See <see cref="RecordedShape.Replaces"/>.</param>
+    public static ValueChanges Of(List<RecordedShape> records, Predicate<RecordedShape> wrote, TypeShape code, bool replaces = false)
     {
         if (records.FindAll(wrote).TrueForAll(code.ToRecord().IsSame))
             return None;
         var history = new ShapeHistory(records);
         var ranBefore = records.Exists(shape => shape.Id == code.Id && shape.Details is null);
         bool Counts(ShapeChange change, RecordedShape writer) => wrote(writer) && change.Effect != ShapeEffect.SomeUnreadable
+            && (replaces || !change.IsUnrelated)
             && !(ranBefore && change.WasTolerated && writer.Details is null)
             // The code's own values have the same id, and such a sign cannot tell them apart.
             && !(writer.Id == code.Id && writer.Fingerprint >> 32 == code.Fingerprint >> 32

@@ -90,7 +90,7 @@ internal sealed class JournalFold(
             return;
         try
         {
-            await aggregate.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+            await aggregate.Codec.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
             var kept = EventStreamReader.Fold(aggregate, state.Kept, recorded, watch, isPrivate: true);
             state = (kept, state.Version + 1, state.Bytes + recorded.Data.Length);
             if (state.Version == last)

@@ -41,7 +41,7 @@ internal static class UniqueCode
     private static string CodeOf(AggregateModel aggregate, UniqueRule rule)
     {
         var getter = TypeReflection.IsSupported ? Describe(aggregate.StateType, rule.Property) : null;
-        var fold = aggregate.Fold;
+        var fold = aggregate.BuiltFold;
         return (getter is not null && fold != FoldIdentity.Unknown) || fold.IsVersioned
             ? string.Create(CultureInfo.InvariantCulture, $"{fold.Written:x8} {getter ?? rule.Property}")
             : ModulesOf(aggregate);

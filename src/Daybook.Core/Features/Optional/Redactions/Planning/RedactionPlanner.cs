@@ -86,7 +86,7 @@ internal sealed class RedactionPlanner(
         var recorded = choice.Event;
         if (!model.Codec.IsKnown(recorded.Type) || choice.PatchOf(recorded).Apply(recorded.Data.Span) is not { } redacted)
             return;
-        await model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+        await model.Codec.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
         if (WhyUnreadable(redacted) is { } why && WhyUnreadable(recorded.Data.Span) is null)
             throw FieldChoice.Refusal(recorded, $"could not be read after the redaction. Specify a replacement that fits its type. {why}");
 

@@ -44,7 +44,7 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
         var events = partitions.ReadEventsAsync(stream, null, ReadDirection.Forwards, cancellationToken);
         await foreach (var stored in events.ConfigureAwait(false))
         {
-            await model.Codec.Transform.PrepareAsync(stored, cancellationToken).ConfigureAwait(false);
+            await model.Codec.PrepareAsync(stored, cancellationToken).ConfigureAwait(false);
             var redacted = plan.Redact(stored);
             isBroken = isBroken || !TryFold(ref before, stored, watch);
             try

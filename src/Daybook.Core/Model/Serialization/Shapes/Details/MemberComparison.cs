@@ -23,6 +23,10 @@ internal static class MemberComparison
                     .Showing(stored, ShapeSign.Has, member.Name);
             if (stored.Member(member.Name) is not { } old)
                 continue;
+            if (old.Facts is { Position: > 0 } was && member.Facts is { Position: > 0 } now
+                && (was.Position != now.Position || was.Marks != now.Marks))
+                yield return Change(at, "has another position or other attributes, on which a custom serializer may depend. Keep both.")
+                    .Showing(stored, ShapeSign.Value);
             if (matchesCase && !stored.Members.Exists(each => each.Name == member.Name))
                 yield return ShapeChange.Renamed(at, member.Name, old.Name).Showing(stored, ShapeSign.Has, old.Name);
             if (OfNull(old.Shape, old.Facts?.Null, member.Shape, member.Facts!.Null, at) is { } change)

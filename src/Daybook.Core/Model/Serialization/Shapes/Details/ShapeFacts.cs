@@ -59,6 +59,12 @@ internal sealed record MemberFacts
 
     /// <summary>The discriminator of the derived type is a number.</summary>
     public bool Numbered { get; set; }
+
+    /// <summary>With a custom serializer: its place among the members of its type, from 1.</summary>
+    public int Position { get; set; }
+
+    /// <summary>With a custom serializer: its attributes.</summary>
+    public string? Marks { get; set; }
 }
 
 /// <summary>A stored value and its meaning.</summary>

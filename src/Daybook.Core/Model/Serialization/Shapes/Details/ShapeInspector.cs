@@ -11,9 +11,15 @@ internal sealed class ShapeInspector
     private NullabilityInfoContext? _annotations;
 
     /// <summary>Sets the facts of all parts of a shape, and returns it.</summary>
-    public static Shape Complete(Shape shape)
+    public static Shape Complete(Shape shape, bool isOfCustomSerializer = false)
     {
-        new ShapeInspector().Inspect(shape, null, null);
+        var inspector = new ShapeInspector();
+        inspector.Inspect(shape, null, null);
+        if (isOfCustomSerializer && TypeReflection.IsSupported)
+        {
+            foreach (var part in inspector._seen.Where(part => part.Members.TrueForAll(member => member.Facts is not null)))
+                CustomContracts.AddFacts(part);
+        }
         return shape;
     }
 

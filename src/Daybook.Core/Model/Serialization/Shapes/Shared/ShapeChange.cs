@@ -68,6 +68,12 @@ internal sealed class ShapeChange(ShapeEffect effect, string text)
     /// <summary>Whether Daybook 0.2.0 accepts this change, so that a release may already be running with it.</summary>
     public bool WasTolerated { get; set; }
 
+    /// <summary>Whether it is a removed and an added member of unrelated types. Daybook 0.6.0 accepts that.</summary>
+    public bool IsUnrelated { get; set; }
+
+    /// <summary>The text without its remedy.</summary>
+    public string Cause => text.IndexOf(". ", StringComparison.Ordinal) is >= 0 and var end ? text.Substring(0, end + 1) : text;
+
     /// <summary>Says which stored values it affects.</summary>
     public ShapeChange Showing(Shape stored, ShapeSign sign, string name = "", Shape? code = null)
     {
@@ -84,6 +90,14 @@ internal sealed class ShapeChange(ShapeEffect effect, string text)
     public static ShapeChange Renamed(string path, string name, string old) => new(ShapeEffect.Member,
         $"{Where(path)} is read from \"{name}\", but stored values have \"{old}\" instead. If '{Capitalized(old)}' was renamed, keep " +
         $"its stored name with [JsonPropertyName(\"{old}\")].");
+
+    public static ShapeChange Replaced(string path, string old) => new(ShapeEffect.Member,
+        $"{Where(path)} is new and \"{old}\" is gone, so stored values would lose \"{old}\" and get a default instead. If one " +
+        "replaces the other, keep both.")
+    {
+        IsUnrelated = true,
+        WasTolerated = true,
+    };
 
     /// <summary>An upcast cannot fill in a required member, because the serializer rejects the value first.</summary>
     public static ShapeChange Required(string path, ShapeMember member) => new(member.IsRequired ? ShapeEffect.Member : ShapeEffect.Missing,

@@ -114,7 +114,10 @@ internal sealed class ShapeComparison
 
     private void Added(ShapeMember member, string path, Shape stored, ShapeMember[] removed)
     {
-        var renamed = Array.FindAll(removed, old => !_coexisted.Contains((member, old.Name)) && Renames.IsPossible(old, member));
+        var replaced = Array.FindAll(removed, old => !_coexisted.Contains((member, old.Name)));
+        var renamed = Array.FindAll(replaced, old => Renames.IsPossible(old, member));
+        foreach (var old in member.IsOptional && renamed.Length == 0 ? replaced : [])
+            Add(ShapeChange.Replaced(path, old.Name).Showing(stored, ShapeSign.Has, old.Name));
         foreach (var old in renamed)
         {
             Add(ShapeChange.Renamed(path, member.Name, old.Name).Showing(stored, ShapeSign.Has, old.Name));
