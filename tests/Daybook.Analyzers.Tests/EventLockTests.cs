@@ -68,9 +68,8 @@ public sealed class EventLockTests
     }
 
     [Fact]
-    public async Task Line_of_the_first_release_still_guards_and_can_be_brought_up_to_date()
+    public async Task Line_of_the_first_release_still_guards()
     {
-        Assert.Equal($"{Locked}\n", await (await Code.Of(Ordered, LockedByFirstRelease).FixedAsync())!.LockedAsync());
         var renamed = Code.Of(Ordered.Replace("string Item", "string Article", StringComparison.Ordinal), LockedByFirstRelease);
         Assert.Equal(["DAYBOOK008: Ordered"], await renamed.FindingsAsync());
     }

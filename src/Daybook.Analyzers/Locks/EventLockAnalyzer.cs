@@ -43,9 +43,7 @@ internal sealed class EventLockAnalyzer : DiagnosticAnalyzer
         var (place, line) = (type.Locations[0], $"{name} {text}");
         var adds = ImmutableDictionary<string, string?>.Empty.Add(Line, line);
         var replaces = adds.Add(Replaces, null);
-        if (locked[name].SequenceEqual([FirstEventShape.Of(type)])) // a build that passed with 0.1.0 must still pass
-            context.ReportDiagnostic(Diagnostic.Create(Rules.Unlocked, place, DiagnosticSeverity.Info, null, replaces, name, line));
-        else if (ChangesOf(locked[name], shape) is { Length: > 0 } changes)
+        if (ChangesOf(locked[name], shape) is { Length: > 0 } changes)
             context.ReportDiagnostic(Diagnostic.Create(Rules.Changed, place, replaces, name, changes));
         else
             context.ReportDiagnostic(Diagnostic.Create(Rules.Unlocked, place, adds, name, line));

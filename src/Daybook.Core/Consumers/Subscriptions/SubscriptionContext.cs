@@ -48,7 +48,7 @@ internal sealed record SubscriptionContext(
         }
         catch (Exception e) when (e is DaybookException or OperationCanceledException || TransientErrors.IsOutage(e))
         {
-            // A subscriber asks again. An owner of an earlier release does not know the request.
+            // A subscriber asks again.
         }
     }
 
