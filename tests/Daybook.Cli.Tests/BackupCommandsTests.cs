@@ -117,7 +117,7 @@ public sealed class BackupCommandsTests : IDisposable
         return output;
     }
 
-    private DaybookBuilder Book(string name) => new DaybookBuilder().UseEmbedded(_folder[name]).AddHandlersFrom<Count>()
+    private DaybookBuilder Book(string name) => new DaybookBuilder().UseEmbedded(_folder[name]).AddTestHandlers()
         .Configure(o => o.Partitions = 2);
 
     private async Task FillAsync(string name, int count)

@@ -65,6 +65,6 @@ public sealed class DamagedRunTests : IDisposable
     }
 
     private ValueTask<Book> OpenAsync() => new DaybookBuilder()
-        .UseEmbedded(_folder["book"], new() { SegmentBytes = 4 << 20, MaxEntryBytes = 1 << 20 }).AddHandlersFrom<Count>()
+        .UseEmbedded(_folder["book"], new() { SegmentBytes = 4 << 20, MaxEntryBytes = 1 << 20 }).AddTestHandlers()
         .Configure(o => (o.Partitions, o.MaxRecordBytes) = (1, 1 << 16)).OpenAsync();
 }

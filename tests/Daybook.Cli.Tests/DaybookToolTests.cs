@@ -55,7 +55,7 @@ public sealed class DaybookToolTests
     public async Task Projection_is_rebuilt_and_verified_from_outside_of_the_book()
     {
         await using var server = await PostgresServer.StartAsync();
-        await using var book = await new DaybookBuilder().UseMemory().AddHandlersFrom<Count>().AddProjection<CounterTotals, CounterTotal>()
+        await using var book = await new DaybookBuilder().UseMemory().AddTestHandlers().AddProjection<CounterTotals, CounterTotal>()
             .AddReaction<Watching>()
             .UsePostgresProjections(server.ConnectionString, options => options with { Schema = "counting" }).OpenAsync();
         for (var i = 0; i < 100; i++)

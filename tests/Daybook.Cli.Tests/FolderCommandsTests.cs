@@ -142,7 +142,7 @@ public sealed class FolderCommandsTests : IDisposable
     }
 
     private ValueTask<Book> OpenAsync() => new DaybookBuilder()
-        .UseEmbedded(_folder["book"]).AddHandlersFrom<Count>().Configure(o => o.Partitions = 2).OpenAsync();
+        .UseEmbedded(_folder["book"]).AddTestHandlers().Configure(o => o.Partitions = 2).OpenAsync();
 
     private async Task FillAsync(int count)
     {

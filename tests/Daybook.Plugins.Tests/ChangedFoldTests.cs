@@ -77,7 +77,7 @@ public sealed partial class ChangedFoldTests : IAsyncLifetime
     [Theory]
     [InlineData("/*types*/", "")]
     [InlineData("/*types*/", "public static class A { public static object B = new { C = \"c\", D = new[] { 1, 2, 3, 4 } }; }")]
-    [InlineData("/*types*/", "[EventType(\"other\")] public sealed record Other(int Count);")]
+    [InlineData("/*types*/", "[EventType(\"other\", ChangesState = false)] public sealed record Other(int Count);")]
     [InlineData("/*rules*/", "public static IEnumerable<int> A(int b) { yield return A(1).Sum(c => c + b) + A(2).Max(c => c); }")]
     [InlineData("/*rules*/", "private static readonly TimeSpan s_first = int.TryParse(\"1\", out var n) ? new(n) : default;")]
     [InlineData("= 93", "= 10")] // another static field of the same class

@@ -173,7 +173,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
 
         Assert.True(first.Code == 0 && second.Code == 0, first.Output + second.Output);
         Assert.Contains(" 1 events were copied", second.Output, StringComparison.Ordinal);
-        await using var book = await new DaybookBuilder().UsePostgres(database).AddHandlersFrom<Pay>().Configure(o => o.Partitions = 2)
+        await using var book = await new DaybookBuilder().UsePostgres(database).AddTestHandlers().Configure(o => o.Partitions = 2)
             .OpenAsync();
         Assert.Equal(6, (await book.ReadAsync<Wallet>(wallet)).State!.Balance);
         Assert.Contains("(AlreadyInUse)", (await InProcessTool.ToolAsync(words)).Output, StringComparison.Ordinal);
@@ -287,7 +287,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         {
             await OpenWalletsAsync(marten, 3);
             Assert.Equal(0, (await ImportAsync("effects", "--with-side-effects", asks)).Code);
-            await using var book = await new DaybookBuilder().UseEmbedded(_folder["book"]).AddHandlersFrom<Pay>().AddReaction<Greetings>()
+            await using var book = await new DaybookBuilder().UseEmbedded(_folder["book"]).AddTestHandlers().AddReaction<Greetings>()
                 .Configure(o => o.Partitions = 2).OpenAsync();
             await book.WaitUntilSettledAsync();
             Assert.Equal(expected, Greetings.Sent.Count);
@@ -368,7 +368,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         streams = new Dictionary<string, string> { [aggregate] = streams },
     }));
 
-    private ValueTask<Book> OpenAsync() => new DaybookBuilder().UseEmbedded(_folder["book"]).AddHandlersFrom<Pay>()
+    private ValueTask<Book> OpenAsync() => new DaybookBuilder().UseEmbedded(_folder["book"]).AddTestHandlers()
         .Configure(o => o.Partitions = 2).OpenAsync();
 
     private async Task<string[]> WordsAsync(string schema, int? port = null)

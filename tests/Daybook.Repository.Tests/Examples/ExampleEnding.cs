@@ -29,6 +29,21 @@ public static class ExampleEnding
         return builder;
     }
 
+    /// <summary>Opens a book of a page's types. A page need not show every registration, or the state of every event.</summary>
+    public static void CheckLater(DaybookBuilder builder) => s_steps.Add(async () =>
+    {
+        try
+        {
+            await using var book = await builder.OpenAsync();
+        }
+        catch (DaybookException e) when (e.Message.Split('\n').All(IsAboutOmission))
+        {
+        }
+
+        static bool IsAboutOmission(string line) => line.StartsWith("The model has", StringComparison.Ordinal)
+            || line.Contains("No state takes", StringComparison.Ordinal) || line.Contains("would never run", StringComparison.Ordinal);
+    });
+
     /// <summary>An under-store connects only when it is used, and a short program offloads nothing.</summary>
     public static IUnderStore WriteLater(IUnderStore store)
     {

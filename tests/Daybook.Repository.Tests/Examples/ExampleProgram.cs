@@ -45,7 +45,7 @@ internal sealed partial record ExampleProgram(string Code)
         var types = program.Members.OfType<BaseTypeDeclarationSyntax>().DistinctBy(type => type.Identifier.Text);
         // Registering the page's types checks its events, states and handlers, even if it has no statements. AddMediatR does that itself.
         var check = program.ToString().Contains("AddMediatR", StringComparison.Ordinal) ? ""
-            : $"{Ending}.OpenLater(new global::Daybook.DaybookBuilder().UseMemory().AddHandlersFrom<Program>());";
+            : $"{Ending}.CheckLater(new global::Daybook.DaybookBuilder().UseMemory().AddHandlersFrom<Program>());";
         return new($$"""
             {{program.Usings.ToFullString()}}
             {
