@@ -59,7 +59,8 @@ public sealed class PurityTests
     [InlineData("public void Apply(Noted e, EventContext context) => Text = $\"{Guid.NewGuid()}\";", "DAYBOOK002: Guid.NewGuid()")]
     [InlineData("public void Apply(Noted e) => Text = Environment.MachineName;", "DAYBOOK003: Environment.MachineName")]
     [InlineData("static readonly Note s_last = new(); public void Apply(Noted e) => s_last.Text = Text;", "DAYBOOK004: s_last")]
-    [InlineData("public void Apply(Noted e) => Text = Next(); static string Next() => $\"{Guid.NewGuid()}\";", "DAYBOOK005: Guid.NewGuid()")]
+    [InlineData("public void Apply(Noted e) => Text = Next(); static string Next() => $\"{Guid.NewGuid()}\";",
+        "DAYBOOK005: Guid.NewGuid()")]
     [InlineData("public Guid Token { get; } = Guid.NewGuid(); public void Apply(Noted e) { }", "DAYBOOK005: Guid.NewGuid()")]
     [InlineData("public Guid Id { get; set; } = Guid.NewGuid(); public void Apply(Noted e) { }", null)]
     [InlineData("public DateTime At { get; set; } = DateTime.UtcNow; public void Apply(Noted e) => At = e.At;", null)]

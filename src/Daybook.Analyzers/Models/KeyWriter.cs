@@ -4,7 +4,7 @@ namespace Daybook.Analyzers.Models;
 
 /// <summary>Writes how a property names an aggregate, and the text of keys that the application has defined.</summary>
 /// <param name="findings">Receives the code and the refusals.</param>
-/// <param name="trusting">The assembly whose <c>[TrustedKey]</c> counts; null for tags and unique values, which always need a proof.</param>
+/// <param name="trusting">The assembly whose <c>[TrustedKey]</c> counts; null for tags and unique values, which need a proof.</param>
 internal sealed class KeyWriter(Findings findings, IAssemblySymbol? trusting)
 {
     private const int MaxNesting = 8;

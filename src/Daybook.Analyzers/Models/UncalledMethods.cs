@@ -28,7 +28,8 @@ internal sealed class UncalledMethods(Compilation compilation, CancellationToken
         where !folded.Any(type => Same(type, taken[0]) || (!Spelling.AreSimilar(method.Name, meant)
             && (compilation.HasImplicitConversion(taken[0], type) || compilation.HasImplicitConversion(type, taken[0]))))
         where !IsCalled(method)
-        select (method, $"it is never called, so '{taken[0].Name}' does not change the state; make it public and name it {meant}, or remove it");
+        select (method,
+            $"it is never called, so '{taken[0].Name}' does not change the state; make it public and name it {meant}, or remove it");
 
     /// <summary>The handlers that are not among the registered ones, and the validations that those do not get.</summary>
     public IEnumerable<(IMethodSymbol Method, string Why)> NextTo(IMethodSymbol[] registered, INamedTypeSymbol[] types) =>
@@ -71,7 +72,8 @@ internal sealed class UncalledMethods(Compilation compilation, CancellationToken
         var isSuspect = method.Name is "Validate" or "Before" or "ValidateAsync" or "BeforeAsync"
             ? method.DeclaredAccessibility != Accessibility.Public
             : method.IsStatic && Spelling.AreSimilar(method.Name, "Validate");
-        return isSuspect && registered.Any(handler => Symbols.Inherited(handler.ContainingType).Any(type => Same(type, method.ContainingType))
+        return isSuspect && registered.Any(handler =>
+            Symbols.Inherited(handler.ContainingType).Any(type => Same(type, method.ContainingType))
             && handler.Parameters.Any(given => method.Parameters.Any(taken => Same(given.Type, taken.Type))))
             ? "it is never called, so it does not check the command; make it a public static method named Validate, or remove it"
             : null;

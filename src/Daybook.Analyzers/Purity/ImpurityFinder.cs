@@ -73,8 +73,8 @@ internal static class ImpurityFinder
         _ => false,
     };
 
-    public static bool IsAssigned(IOperation target) =>
-        target.Parent is IIncrementOrDecrementOperation || (target.Parent is IAssignmentOperation assignment && assignment.Target == target);
+    public static bool IsAssigned(IOperation target) => target.Parent is IIncrementOrDecrementOperation
+        || (target.Parent is IAssignmentOperation assignment && assignment.Target == target);
 
     private static bool IsOnlyNamed(IOperation operation)
     {

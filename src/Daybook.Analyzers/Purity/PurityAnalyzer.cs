@@ -54,7 +54,8 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
             return new($"the handler of '{method.Parameters[0].Type.Name}'");
         if (!conventions.IsFold(method))
             return new(null);
-        var facts = new MethodFacts($"the fold '{method.ContainingType.Name}.{method.Name}({method.Parameters[0].Type.Name})'", isFold: true);
+        var name = $"{method.ContainingType.Name}.{method.Name}({method.Parameters[0].Type.Name})";
+        var facts = new MethodFacts($"the fold '{name}'", isFold: true);
         foreach (var member in ImpurityFinder.InitializedIn(method.ContainingType))
             facts.Calls.Enqueue(member);
         return facts;
@@ -62,8 +63,8 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
 
     private static void NoteAssignment(IOperation reference, ConcurrentDictionary<ISymbol, MethodFacts> methods)
     {
-        if (ImpurityFinder.IsAssigned(reference))
-            methods.GetOrAdd(((IMemberReferenceOperation)reference).Member.OriginalDefinition, _ => new MethodFacts(null)).IsAssigned = true;
+        if (reference is IMemberReferenceOperation { Member: var member } && ImpurityFinder.IsAssigned(reference))
+            methods.GetOrAdd(member.OriginalDefinition, _ => new MethodFacts(null)).IsAssigned = true;
     }
 
     /// <summary>A static initializer may read the configuration once, but a time that it makes must be the same on every machine.</summary>

@@ -76,7 +76,8 @@ public sealed class MarkTests
     }
 
     private static bool Matters(MarkCase mark) => mark.Attribute
-        is "PersonalData" or "DataSubject" or "Tag" or "Unique" or "Aggregate" or "InternalCommand" or "KeyedBy" or "FixedKey" or "Prepared";
+        is "PersonalData" or "DataSubject" or "Tag" or "Unique" or "Aggregate" or "InternalCommand"
+        or "KeyedBy" or "FixedKey" or "Prepared";
 
     private static DaybookBuilder Builder(Compilation compilation, bool isGenerated)
     {

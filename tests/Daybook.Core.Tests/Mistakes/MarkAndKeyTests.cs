@@ -9,7 +9,8 @@ public sealed class MarkAndKeyTests
     public interface IParty;
 
     [Fact]
-    public void Misplaced_unique_fails_the_start() => WithState(typeof(Shop)).AssertRefused("[Unique]", "no effect", "remove the attribute");
+    public void Misplaced_unique_fails_the_start() =>
+        WithState(typeof(Shop)).AssertRefused("[Unique]", "no effect", "remove the attribute");
 
     [Fact]
     public void Key_of_an_interface_type_fails_the_start() => With(typeof(ByParty)).AssertRefused(

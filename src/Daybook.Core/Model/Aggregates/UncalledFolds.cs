@@ -37,6 +37,7 @@ internal static class UncalledFolds
     {
         if (Spelling.AreSimilar(method.Name, meant) && !aggregate.Parameters.Contains(@event))
             return true;
-        return !EventTypes.DerivedFrom(@event).Append(@event).Any(type => meant == "Create" ? aggregate.Knows(type) : aggregate.Applies(type));
+        return !EventTypes.DerivedFrom(@event).Append(@event)
+            .Any(type => meant == "Create" ? aggregate.Knows(type) : aggregate.Applies(type));
     }
 }

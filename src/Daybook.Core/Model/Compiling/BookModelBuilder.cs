@@ -281,7 +281,8 @@ internal sealed class BookModelBuilder
     private BookModel? Compile()
     {
         Mistakes.AddRange(_ignored.Where(_events.ContainsKey).Select(both =>
-            $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. Remove the type, or the call to Ignore."));
+            $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. " +
+            "Remove the type, or the call to Ignore."));
         Serializer ??= new JsonEventSerializer([.. _json, .. _features.Select(feature => feature.Json)]);
         foreach (var feature in _features)
             feature.AddTypes(this);

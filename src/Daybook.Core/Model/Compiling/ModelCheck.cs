@@ -45,7 +45,8 @@ internal sealed class ModelCheck(BookModelBuilder model, IReadOnlyDictionary<Typ
     {
         foreach (var aggregate in model.Aggregates)
         {
-            var handlers = model.Bindings.Where(each => each.Aggregates.Contains(aggregate)).Select(each => each.Method).OfType<MethodInfo>();
+            var handlers = model.Bindings.Where(each => each.Aggregates.Contains(aggregate)).Select(each => each.Method)
+                .OfType<MethodInfo>();
             model.Mistakes.AddRange(StateConventionCheck.Findings(aggregate));
             model.Mistakes.AddRange(UncalledFolds.Findings(aggregate));
             model.Mistakes.AddRange(StaticTemplates.Findings(aggregate.StateType, handlers));

@@ -10,7 +10,8 @@ internal sealed class SkippedHandlers
     private readonly List<(MethodInfo Method, Type Command)> _overruled = [];
 
     /// <summary>Why a method is not the handler, by the type of its command.</summary>
-    public Dictionary<Type, string> Reasons => _unusable.DistinctBy(each => each.Command).ToDictionary(each => each.Command, each => each.Why);
+    public Dictionary<Type, string> Reasons =>
+        _unusable.DistinctBy(each => each.Command).ToDictionary(each => each.Command, each => each.Why);
 
     /// <summary>Notes a method that cannot be a handler, or is not declared to be one.</summary>
     public void AddUnusable(MethodInfo method, Type command, string why) => _unusable.Add((method, command, why));

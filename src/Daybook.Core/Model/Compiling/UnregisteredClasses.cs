@@ -37,7 +37,7 @@ internal sealed class UnregisteredClasses
         where !RegisteredElsewhere(type, isReaction ? "AddReaction" : "AddBehavior").Any(known => Uses(known, type))
         select (type.FullName!, isReaction);
 
-    /// <summary>Whether a registered class is a type, derives from it or wraps it, or is an abstraction that the container resolves.</summary>
+    /// <summary>Whether a registered class is a type, derives from it or wraps it, or is its abstraction in the container.</summary>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
     private static bool Uses(Type known, Type type) => type.IsAssignableFrom(known) || (known.IsAbstract && known.IsAssignableFrom(type))

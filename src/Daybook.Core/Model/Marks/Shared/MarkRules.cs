@@ -105,7 +105,7 @@ internal static class MarkRules
             "InternalCommandAttribute" => role == MarkRole.Command && isOnType,
             "ProjectionAttribute" or "ReactionAttribute" => role == MarkRole.Service && place == MarkPlace.Type,
             "AuthorizesAttribute" or "ReceivesEngineEventsAttribute" => role == MarkRole.Service && isOnType,
-            "DaybookEditionAttribute" or "DaybookHandlerAttribute" => place == MarkPlace.Type, // any class may hold handlers or nested types
+            "DaybookEditionAttribute" or "DaybookHandlerAttribute" => place == MarkPlace.Type, // any class may hold handlers
             "KeyedByAttribute" or "FixedKeyAttribute" => place == MarkPlace.StateParameter,
             "PreparedAttribute" => place == MarkPlace.PreparedParameter,
             _ => false,
