@@ -30,14 +30,17 @@ public static class EmbeddedBuilderExtensions
         folder = Path.GetFullPath(folder);
         var ledgers = new AwaitedFolder(Path.Combine(folder, "ledgers"));
         builder.Setup.WarmUpStore = static (small, elsewhere) => small.UseEmbedded(elsewhere, s_small);
-        return builder
+        var coordination = Path.Combine(folder, "coordination");
+        builder
             .UseLedgers(async token => await ledgers.OpenAsync((path, mustExist) => EmbeddedLedgerStore.OpenAsync(
                 path, (options ?? new()) with { Scheduler = builder.Scheduler, MustExist = mustExist, Logger = Logger() },
                 cancellationToken: token)).ConfigureAwait(false))
             .UseCoordinator(async token => await LocalCoordinator.OpenAsync(
-                Path.Combine(folder, "coordination"), scheduler: builder.Scheduler, cancellationToken: token).ConfigureAwait(false))
+                coordination, scheduler: builder.Scheduler, cancellationToken: token).ConfigureAwait(false))
             .UseSubjectKeysByDefault(new SqliteSubjectKeyStore(Path.Combine(folder, ReadOnlyFolder.KeysFile)))
             .UseSqliteProjections(Path.Combine(folder, ReadOnlyFolder.ReadModelsFile));
+        builder.Setup.OpenUnmigrated = new UnmigratedFolder(ledgers, coordination, options).TryOpenAsync;
+        return builder;
 
         ILogger? Logger() => ((IStorageBuilder)builder).Logging?.CreateSafeLogger(JobSupervisor.LogCategory);
     }
@@ -56,6 +59,7 @@ public static class EmbeddedBuilderExtensions
         return builder.UseProjectionSink(async token =>
         {
             var sink = new SqliteProjections(options with { Scheduler = builder.Scheduler, Json = builder.Setup.DocumentJson });
+            sink.Database.AwaitsBook = true;
             try
             {
                 await sink.OpenAsync(token).ConfigureAwait(false);

@@ -10,7 +10,7 @@ public static class FolderCopy
 {
     /// <summary>Turns a copy of a book's folder into an independent book, for example for staging.</summary>
     /// <remarks>
-    /// The copy gets a new id, needs Daybook 0.3.0 or later, and keeps the read models in the folder. It reads the ledgers that the
+    /// The copy gets a new id, needs Daybook 0.6.0 or later, and keeps the read models in the folder. It reads the ledgers that the
     /// original has offloaded, but never deletes them. Its reactions, outlets and timers stay off until
     /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called.
     /// </remarks>

@@ -50,6 +50,25 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         }
     }
 
+    /// <summary>Finds out whether <see cref="AgreeAsync"/> would succeed, and writes nothing.</summary>
+    public async ValueTask CheckAsync(StoredBook storage, CancellationToken cancellationToken)
+    {
+        if (await AgreedPlugins.ReadAsync(storage, cancellationToken).ConfigureAwait(false) is not var (agreed, _))
+        {
+            await TryFolderAsync(storage, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+        try
+        {
+            await host.CheckAsync(now => NextAsync(storage, now, agreed, cancellationToken), storage, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (IsUnusable(e))
+        {
+            throw AgreedPlugins.Unusable(e);
+        }
+    }
+
     public async ValueTask LoadAsync(PluginPackage package, CancellationToken cancellationToken)
     {
         var ledger = await PackageLedger.WriteAsync(Storage, package.All, cancellationToken).ConfigureAwait(false);
@@ -123,9 +142,9 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         Last = agreed;
         try
         {
-            await host.ChangeAsync(now => NextAsync(now, agreed, cancellationToken), cancellationToken).ConfigureAwait(false);
+            await host.ChangeAsync(now => NextAsync(Storage, now, agreed, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code is ErrorCode.InvalidArgument or ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
+        catch (DaybookException e) when (IsUnusable(e))
         {
             var unusable = AgreedPlugins.Unusable(e);
             host.StepDown(unusable);
@@ -139,7 +158,10 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
     }
 
     private ValueTask TryAsync(AgreedPlugins next, CancellationToken cancellationToken) =>
-        host.CheckAsync(now => NextAsync(now, next, cancellationToken), cancellationToken);
+        host.CheckAsync(now => NextAsync(Storage, now, next, cancellationToken), Storage, cancellationToken);
+
+    private static bool IsUnusable(DaybookException e) =>
+        e.Code is ErrorCode.InvalidArgument or ErrorCode.Corrupted or ErrorCode.NoSuchLedger;
 
     private async ValueTask<(AgreedPlugins Plugins, long? Version)> ReadAsync(CancellationToken cancellationToken) =>
         await AgreedPlugins.ReadAsync(Storage, cancellationToken).ConfigureAwait(false)
@@ -149,11 +171,8 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
     /// recorded as empty.</summary>
     private async ValueTask<(AgreedPlugins Plugins, long? Version)> BeginAsync(CancellationToken cancellationToken)
     {
-        if (!_hasFolder || !Directory.Exists(folder))
+        if (await TryFolderAsync(Storage, cancellationToken).ConfigureAwait(false) is not { } packages)
             return (new AgreedPlugins([]), null);
-        var packages = PluginPackage.AllIn(folder, host.Options).ToList();
-        await host.CheckAsync(_ => new(packages.ConvertAll(package => new LoadedPlugin(package, host))), cancellationToken)
-            .ConfigureAwait(false);
         var first = await AgreedPlugins.UploadAsync(Storage, packages, cancellationToken).ConfigureAwait(false);
         try
         {
@@ -166,19 +185,30 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         }
     }
 
+    /// <returns>The plugins in the folder; null if it is missing.</returns>
+    private async ValueTask<List<PluginPackage>?> TryFolderAsync(StoredBook storage, CancellationToken cancellationToken)
+    {
+        if (!_hasFolder || !Directory.Exists(folder))
+            return null;
+        var packages = PluginPackage.AllIn(folder, host.Options).ToList();
+        await host.CheckAsync(_ => new(packages.ConvertAll(package => new LoadedPlugin(package, host))), storage, cancellationToken)
+            .ConfigureAwait(false);
+        return packages;
+    }
+
     /// <summary>The present set with what the record names in its place.</summary>
     private async ValueTask<IReadOnlyList<LoadedPlugin>> NextAsync(
-        IReadOnlyList<LoadedPlugin> now, AgreedPlugins agreed, CancellationToken cancellationToken)
+        StoredBook storage, IReadOnlyList<LoadedPlugin> now, AgreedPlugins agreed, CancellationToken cancellationToken)
     {
         foreach (var gone in now.Where(plugin => agreed.Find(plugin.Name) is null))
             now = now.Without(gone.Name);
         foreach (var plugin in agreed.Serving.Where(plugin => now.Find(plugin.Name)?.Package.Ledger != plugin.Ledger))
-            now = now.With(await PackageAsync(plugin, cancellationToken).ConfigureAwait(false), host);
+            now = now.With(await PackageAsync(storage, plugin, cancellationToken).ConfigureAwait(false), host);
         return now;
     }
 
-    private async ValueTask<PluginPackage> PackageAsync(AgreedPlugin plugin, CancellationToken cancellationToken) => PluginPackage.Of(
-        plugin.Name, await PackageLedger.ReadAsync(Storage, plugin.Ledger, cancellationToken)
+    private async ValueTask<PluginPackage> PackageAsync(StoredBook storage, AgreedPlugin plugin, CancellationToken cancellationToken) =>
+        PluginPackage.Of(plugin.Name, await PackageLedger.ReadAsync(storage, plugin.Ledger, cancellationToken)
             .ConfigureAwait(false), host.Options) with { Ledger = plugin.Ledger };
 
     /// <summary>Looks at the record now and then: a silo that owns no partition is not asked.</summary>

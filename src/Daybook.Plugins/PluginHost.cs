@@ -17,6 +17,9 @@ internal sealed class PluginHost(DaybookBuilder builder, string folder, PluginOp
     public override ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken) =>
         _agreement?.AgreeAsync(storage, considers, cancellationToken) ?? default;
 
+    public override ValueTask CheckAgreedAsync(StoredBook storage, CancellationToken cancellationToken) =>
+        _agreement?.CheckAsync(storage, cancellationToken) ?? default;
+
     public async ValueTask<PluginStatus> LoadAsync(string name, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

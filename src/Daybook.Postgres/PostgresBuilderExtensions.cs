@@ -107,6 +107,7 @@ public static partial class PostgresBuilderExtensions
         var shared = options.Pool ?? pools.Share(options.Origin, new(null, options.Schema, null));
         var sink = new PostgresProjections(options with { Pool = shared });
         pools.OfReadModels = sink.Database.Pool;
+        sink.Database.AwaitsBook = true;
         try
         {
             await sink.OpenAsync(cancellationToken).ConfigureAwait(false);

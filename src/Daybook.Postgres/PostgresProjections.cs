@@ -26,7 +26,7 @@ namespace Daybook.Postgres;
 /// them. Many nodes can use one schema concurrently.
 /// </remarks>
 public sealed class PostgresProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IVersionedSink,
+    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, IVersionedSink,
         ITenantSink, IEventsTableSink, ILocatedSink, IHasJobs, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
@@ -76,8 +76,6 @@ public sealed class PostgresProjections
     long IVersionedSink.Layout => Database.Losses.Layout;
 
     IEnumerable<KeyValuePair<ProjectionId, string>> IVersionedSink.Missing => Database.Losses.Missing;
-
-    void ILevelAwareSink.Follow(Func<Version> level) => Database.Level = level;
 
     ValueTask<string> ILocatedSink.LocateAsync(CancellationToken cancellationToken) => SinkIdentity.NameAsync(Database, cancellationToken);
 

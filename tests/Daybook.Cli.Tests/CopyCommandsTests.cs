@@ -36,17 +36,19 @@ public sealed class CopyCommandsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.2.0", "0.3.0", true)]
-    [InlineData("0.2.0", "0.3.0", false)]
-    [InlineData("0.3.0", "0.3.0", true)]
-    [InlineData("0.3.0", "0.3.0", false)]
-    [InlineData("0.4.0", "0.4.0", true)]
+    [InlineData("0.2.0", "0.6.0", true)]
+    [InlineData("0.5.0", "0.6.0", false)]
+    [InlineData("0.6.0", "0.6.0", true)]
+    [InlineData("0.6.0", "0.6.0", false)]
     public async Task Turning_side_effects_off_raises_the_level_only_if_needed_and_says_so(string before, string after, bool isRestored)
     {
         var original = isRestored ? _folder["original"] : Book;
-        await using (var records = await LocalCoordinator.OpenAsync(Path.Combine(original, "coordination")))
-            await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(Version.Parse(before))));
         await AppendAsync(original);
+        await using (var records = await LocalCoordinator.OpenAsync(Path.Combine(original, "coordination")))
+        {
+            var naming = NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(Version.Parse(before)));
+            await records.UpdateAsync(BookKeys.Naming, naming, (await records.ReadAsync(BookKeys.Naming))!.Version);
+        }
         await SucceedsAsync("is complete", "backup", "--book", original, "--to", _folder["backups"]);
 
         var (_, output) = await (isRestored

@@ -18,17 +18,6 @@ public sealed class LargeBookTests(OutgrownBook outgrown, ITestOutputHelper outp
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
-    public async Task Old_book_does_not_fit_until_it_is_converted()
-    {
-        TemporaryFolder.Copy(outgrown.Old, _folder["book"]);
-
-        var listing = await OutgrownBook.ToolAsync("streams", "list", "--book", _folder["book"]);
-
-        Assert.Contains("ran out of memory", listing.Error, StringComparison.Ordinal);
-        Assert.Equal(OutgrownBook.Payments + 1, (await ToolAsync("streams", "list", "--book", outgrown.Converted)).Count(c => c == '\n'));
-    }
-
     [Theory]
     [InlineData("list fold")]
     [InlineData("truncate")]
@@ -76,7 +65,7 @@ public sealed class LargeBookTests(OutgrownBook outgrown, ITestOutputHelper outp
 
     private string Copy()
     {
-        TemporaryFolder.Copy(outgrown.Converted, _folder["book"]);
+        TemporaryFolder.Copy(outgrown.Folder, _folder["book"]);
         return _folder["book"];
     }
 
@@ -99,27 +88,19 @@ public sealed class OutgrownBook : IAsyncLifetime, IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
-    public string Old => _folder["old"];
+    public string Folder => _folder["written"];
 
-    public string Converted => _folder["converted"];
+    public static Task<ToolRun> ToolAsync(params string[] words) => RunAsync(typeof(DaybookTool), words);
 
-    public static Task<ToolRun> ToolAsync(params string[] words) => RunAsync(HeapBytes, typeof(DaybookTool), words);
+    public static Task<ToolRun> LibraryAsync(string operation, string book) =>
+        RunAsync(typeof(LargeBook), "large", operation, book, $"{Payments}");
 
-    public static Task<ToolRun> LibraryAsync(string operation, string book, int heapBytes = HeapBytes) =>
-        RunAsync(heapBytes, typeof(LargeBook), "large", operation, book, $"{Payments}");
-
-    public async Task InitializeAsync()
-    {
-        (await LibraryAsync("write-old", Old, heapBytes: 1 << 30)).Succeeded();
-        TemporaryFolder.Copy(Old, Converted);
-        (await ToolAsync("upgrade", "finalize", "--book", Converted)).Succeeded();
-        (await LibraryAsync("convert", Converted)).Succeeded();
-    }
+    public async Task InitializeAsync() => (await LibraryAsync("write", Folder)).Succeeded();
 
     public Task DisposeAsync() => Task.CompletedTask;
 
     public void Dispose() => _folder.Dispose();
 
-    private static Task<ToolRun> RunAsync(int heapBytes, Type program, params string[] words) =>
-        Tool.RunAsync("env", [$"DOTNET_GCHeapHardLimit={heapBytes:X}", "dotnet", program.Assembly.Location, .. words]);
+    private static Task<ToolRun> RunAsync(Type program, params string[] words) =>
+        Tool.RunAsync("env", [$"DOTNET_GCHeapHardLimit={HeapBytes:X}", "dotnet", program.Assembly.Location, .. words]);
 }

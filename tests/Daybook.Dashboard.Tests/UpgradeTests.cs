@@ -24,7 +24,7 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
     public async Task Tool_finalizes_a_closed_folder_and_the_next_start_raises_its_journals()
     {
         await (await StartAtOldLevelAsync()).DisposeAsync();
-        Assert.Contains("ok     level: The book is at level 0.2.0", await RunAsync(0, "doctor"), StringComparison.Ordinal);
+        Assert.Contains("ok     level: The book is at level 0.6.0", await RunAsync(0, "doctor"), StringComparison.Ordinal);
         Assert.Contains("still roll Daybook back", await RunAsync(0, "upgrade", "status"), StringComparison.Ordinal);
 
         Assert.Contains("now at level 0.7.0", await RunAsync(0, "upgrade", "finalize"), StringComparison.Ordinal);
@@ -68,10 +68,7 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
         await using var shop = await StartAtOldLevelAsync();
         Assert.Contains("http://HOST:PORT", await ToolAsync(2, "upgrade", "finalize", "--book", _folder.Path), StringComparison.Ordinal);
         await ToolAsync(2, "upgrade", "finalize", "--book", $"{shop.Address}");
-        Assert.Equal("0.2.0", await LevelAsync($"{shop.Address}"));
-        Assert.Empty((await shop.GetAsync("api/rejections/0")).GetProperty("commands").EnumerateArray());
-        using var filtered = await shop.Client.GetAsync("api/rejections/0?user=amy");
-        Assert.Contains("needs the book at level 0.4.0", await filtered.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal("0.6.0", await LevelAsync($"{shop.Address}"));
 
         await ToolAsync(0, "upgrade", "finalize", "--book", $"{shop.Address}", "--token", "ada");
 
@@ -113,7 +110,7 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
         var browser = await shared.BlankAsync();
         await using var shop = await StartAtOldLevelAsync();
         var level = (await browser.OpenAsync(shop.Address, user: "ada")).GetByRole(AriaRole.Region, new() { Name = "Level" });
-        await Expect(level).ToContainTextAsync("The book is at level 0.2.0");
+        await Expect(level).ToContainTextAsync("The book is at level 0.6.0");
 
         await level.GetByRole(AriaRole.Button, new() { Name = "Finalize" }).ClickAsync();
         Assert.False((await shop.Book.Admin.GetUpgradeStatusAsync()).IsFinalized);
@@ -134,9 +131,9 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
     private static async Task<string?> LevelAsync(string place) =>
         JsonElement.Parse(await ToolAsync(0, "upgrade", "status", "--json", "--book", place)).GetProperty("level").GetString();
 
-    /// <summary>Writes the record with which 0.2.0 begins a book.</summary>
+    /// <summary>Writes the record with which 0.6.0 begins a book.</summary>
     private static async Task CreateAtOldLevelAsync(ICoordinator records) =>
-        await records.CreateAsync("book/naming", """{"format":1,"naming":"Exact","mixed":false}"""u8.ToArray());
+        await records.CreateAsync("book/naming", """{"format":2,"naming":"Exact","mixed":false,"level":"0.6.0"}"""u8.ToArray());
 
     private async Task<RunningShop> StartAtOldLevelAsync()
     {

@@ -18,8 +18,7 @@ public sealed class LargeBook(string folder, int count)
     /// <summary>Runs an operation.</summary>
     public async Task RunAsync(string operation) => await (operation switch
     {
-        "write-old" => WriteOldAsync(),
-        "convert" => WithBookAsync(Builder(), async book => Expect((await book.Admin.GetUpgradeStatusAsync()).IsFinalized)),
+        "write" => WithBookAsync(Builder(), PayAsync),
         "list" => WithBookAsync(Builder(), async book => Expect(await book.Streams.StreamsAsync("settlement").CountAsync() == count)),
         "fold" => FoldAsync(),
         "truncate" => WithBookAsync(Builder(), TruncateAsync),
@@ -50,13 +49,6 @@ public sealed class LargeBook(string folder, int count)
         await run(book);
         for (var number = 0; number < count; number += count / 100)
             Expect((await book.ReadAsync<Settlement>(KeyOf(number))).State?.Cents == number);
-    }
-
-    private async Task WriteOldAsync()
-    {
-        await using (var records = await LocalCoordinator.OpenAsync(Path.Combine(folder, "coordination")))
-            await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        await WithBookAsync(Builder(), PayAsync);
     }
 
     private async Task PayAsync(Book book)

@@ -27,9 +27,6 @@ internal static class BookLevels
     /// <summary>The level of a new book, and the highest that this release can open.</summary>
     public static Version Newest => V07;
 
-    /// <summary>The oldest release that leaves the side effects of a copy off.</summary>
-    public static Version SideEffectsOff => V03;
-
     /// <summary>Call it before a feature stores or sends anything that an older release cannot read.</summary>
     /// <param name="level">The current level of the book or journal.</param>
     /// <param name="needed">The level that the feature needs.</param>

@@ -67,7 +67,7 @@ internal static class BackupCommands
             "--clone") { Description = "Read the backup's ledgers in place. The clone needs the backup location as its under-store." };
         var off = new Option<bool>("--side-effects-off")
         {
-            Description = "Keep reactions, outlets and timers off until 'daybook side-effects on'. Raises level 0.2.0 to 0.3.0.",
+            Description = "Keep reactions, outlets and timers off until 'daybook side-effects on'. Raises a lower level to 0.6.0.",
         };
         var command = new Command("restore", "Create a new book from a backup.") { from, to, name, at, clone, off };
         var quorums = new QuorumOptions();

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
+using Daybook.Coordination;
 
 namespace Daybook.Cli.Upgrades;
 
@@ -18,6 +19,9 @@ internal static class UpgradeCommands
     public static string Describe(UpgradeStatus status) => status switch
     {
         { IsFinalized: true } => $"The book is at level {status.Level}, the newest.",
+        _ when status.Level < BookLevels.V06 =>
+            $"The book is at level {status.Level}. It migrates to level {BookLevels.V06} when an application of this release opens it. " +
+            "Stop all processes of earlier releases and take a backup first.",
         { IsFinalizing: true } =>
             $"The book is being raised from level {status.Level} to {status.NewestLevel}, and older releases cannot start. If that was " +
             "interrupted, run 'daybook upgrade finalize' again.",

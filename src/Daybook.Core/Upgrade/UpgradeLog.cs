@@ -14,6 +14,10 @@ internal static partial class UpgradeLog
     [LoggerMessage(1251, LogLevel.Information, "The book is now at level {Level}; older releases cannot open it")]
     public static partial void LevelRaised(this ILogger logger, Version level);
 
+    [LoggerMessage(1257, LogLevel.Information,
+        "The book has migrated from level {Former} to {Level}. To return to a release before {Level}, restore a backup from before now")]
+    public static partial void Migrated(this ILogger logger, Version former, Version level);
+
     [LoggerMessage(1252, LogLevel.Information, "The level of the book could not be read or raised; retrying: {Reason}")]
     public static partial void LevelNotChecked(this ILogger logger, string reason);
 

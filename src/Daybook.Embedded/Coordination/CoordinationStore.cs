@@ -95,7 +95,7 @@ internal sealed class CoordinationStore : IAsyncDisposable
         try
         {
             if (after != before)
-                File.Write(before, after, changes.Select(change => change.Lease), changes.Select(change => change.Key));
+                File.Write(after, changes.Select(change => change.Lease), changes.Select(change => change.Key));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

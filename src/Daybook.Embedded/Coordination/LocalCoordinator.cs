@@ -16,7 +16,7 @@ namespace Daybook.Embedded.Coordination;
 /// operation.
 /// </remarks>
 public sealed class LocalCoordinator
-    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, ILevelAwareCoordinator, IPurgingStore, IAsyncDisposable
+    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IPurgingStore, IAsyncDisposable
 {
     private readonly CoordinationStore _store;
     private readonly Scheduler _scheduler;
@@ -110,9 +110,6 @@ public sealed class LocalCoordinator
     ValueTask<string> ILocatedCoordinator.LocateAsync(CancellationToken cancellationToken) => new(_location);
 
     ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) => _store.PurgeAsync(cancellationToken);
-
-    void ILevelAwareCoordinator.Follow(string key, Func<CoordinationRecord, Version> levelOf) =>
-        _store.File.MayAppend = state => state.Records.GetValueOrDefault(key) is { } record && levelOf(record) >= BookLevels.V03;
 
     /// <summary>Ends all leases, waits for the current write, and unlocks the folder.</summary>
     public async ValueTask DisposeAsync()

@@ -9,15 +9,14 @@ namespace Daybook.Embedded.Coordination;
 /// </summary>
 internal sealed class RecordsFile(DataFolder folder)
 {
+    public const string Name = "records";
+
     private const int SmallBytes = 32 * 1024;
 
     /// <summary>Where the next frame goes; null unless the file is open for appending.</summary>
     private long? _end;
 
-    public string Path { get; } = System.IO.Path.Combine(folder.Path, "records");
-
-    /// <summary>Whether the level of the book in a state allows appending.</summary>
-    public Func<CoordinationState, bool> MayAppend { get; set; } = static _ => false;
+    public string Path { get; } = System.IO.Path.Combine(folder.Path, Name);
 
     /// <summary>Reads the file, or creates it in a new folder.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
@@ -35,14 +34,13 @@ internal sealed class RecordsFile(DataFolder folder)
     }
 
     /// <summary>Makes a state durable.</summary>
-    /// <param name="before">The state in the file.</param>
-    /// <param name="after">The next one.</param>
-    /// <param name="leases">The leases in which they may differ. Nulls are ignored.</param>
+    /// <param name="after">The next state.</param>
+    /// <param name="leases">The leases that may have changed. Nulls are ignored.</param>
     /// <param name="keys">The same for records.</param>
-    public void Write(CoordinationState before, CoordinationState after, IEnumerable<string?> leases, IEnumerable<string?> keys)
+    public void Write(CoordinationState after, IEnumerable<string?> leases, IEnumerable<string?> keys)
     {
         folder.EnsureOwned();
-        var appends = after.Size > SmallBytes && MayAppend(before);
+        var appends = after.Size > SmallBytes;
         if (appends && _end is { } end && end <= 2 * after.Size)
             Append(end, CoordinationFile.ToFrame(end, after, leases.OfType<string>().Distinct(), keys.OfType<string>().Distinct()));
         else

@@ -39,6 +39,9 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     /// <summary>The book that checkpoints belong to; null where none was named, and then nothing is checked.</summary>
     internal string? Book { get; set; }
 
+    /// <summary>Whether an older format stays until <see cref="Book"/> is set, so that a refused start locks no release out.</summary>
+    internal bool AwaitsBook { get; set; }
+
     /// <summary>False before the first write, and after the file was deleted or replaced. The next write opens the path again.</summary>
     internal bool IsOpen => _files is { IsReplaced: false };
 
@@ -239,7 +242,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         try
         {
             session.Execute("PRAGMA fullfsync = ON"); // on macOS, fsync leaves the data in the drive's cache
-            SqliteSchema.Prepare(session, Path);
+            SqliteSchema.Prepare(session, Path, mayMigrate: !AwaitsBook || Book is not null);
             if (session.ScalarText("PRAGMA journal_mode = WAL") != "wal")
                 throw new DaybookException(ErrorCode.StoreFailed,
                     $"The file system of the read model database '{Path}' does not support SQLite's write-ahead log.");

@@ -20,7 +20,7 @@ internal static class SqliteSchema
     internal static string TableOf(string name, long version) => $"projection_{name}_v{version}";
 
     /// <summary>Makes the tables in an empty file, or checks that the file is one of ours.</summary>
-    internal static void Prepare(SqliteSession session, string path)
+    internal static void Prepare(SqliteSession session, string path, bool mayMigrate)
     {
         session.Execute("BEGIN"); // another process may be making the tables
         var application = session.Scalar("PRAGMA application_id");
@@ -35,6 +35,8 @@ internal static class SqliteSchema
             throw SqliteErrors.Newer(path, format);
         else if (format < 1)
             throw SqliteErrors.Corrupted(path, $"has the unknown format {format}");
+        else if (format < Format && !mayMigrate)
+            throw new DaybookException(ErrorCode.Unavailable, $"The read model database '{path}' is upgraded once its book has migrated.");
         else if (format < Format)
             Migrate(session);
     }

@@ -10,13 +10,14 @@ namespace Daybook.Embedded.Store;
 /// </summary>
 internal sealed class ReadOnlyLedgerStore : ILedgerStore, IDisposable
 {
-    private readonly EmbeddedLedgerStoreOptions _options = new();
+    private readonly EmbeddedLedgerStoreOptions _options;
     private readonly DataFolder _folder;
     private readonly IReadOnlyDictionary<LedgerId, LedgerState> _ledgers;
     private readonly IReadOnlyList<Segment> _segments;
 
-    private ReadOnlyLedgerStore(DataFolder folder)
+    private ReadOnlyLedgerStore(DataFolder folder, EmbeddedLedgerStoreOptions options)
     {
+        _options = options;
         _folder = folder;
         (_ledgers, _segments) = new StoreRecovery(folder, _options).Read();
     }
@@ -28,14 +29,15 @@ internal sealed class ReadOnlyLedgerStore : ILedgerStore, IDisposable
     public bool ListsLocally => true;
 
     /// <param name="folder">The full path of an existing store.</param>
+    /// <param name="options">Null for the defaults.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>, <see cref="ErrorCode.NewerFormat"/>,
     /// <see cref="ErrorCode.Corrupted"/>.</exception>
-    public static ReadOnlyLedgerStore Open(string folder)
+    public static ReadOnlyLedgerStore Open(string folder, EmbeddedLedgerStoreOptions? options = null)
     {
         var opened = DataFolder.Open(Daybook.Files.PhysicalFileSystem.ReadOnly, folder, "ledgers", EmbeddedLedgerStore.FormatVersion);
         try
         {
-            return new ReadOnlyLedgerStore(opened);
+            return new ReadOnlyLedgerStore(opened, options ?? new());
         }
         catch
         {

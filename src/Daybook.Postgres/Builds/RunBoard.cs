@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;
@@ -30,7 +29,7 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
             and c.partition = n.partition and (c.epoch <= n.epoch or n.state = 'Stopped')),
         published as (
         insert into {database.Schema}.runs as r ({Key}, {Values})
-        (select * from reported except select {Key}, {Values} from {database.Schema}.runs where not $15 order by {Key})
+        (select * from reported except select {Key}, {Values} from {database.Schema}.runs order by {Key})
         on conflict ({Key}) do update set epoch = excluded.epoch, node = excluded.node,
             state = excluded.state, head = excluded.head, rate = excluded.rate, head_rate = excluded.head_rate, error = excluded.error,
             parked_at = excluded.parked_at, parked_event = excluded.parked_event, skipped = excluded.skipped, seen_at = now()
@@ -40,7 +39,7 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
         alive as (
         update {database.Schema}.runs set seen_at = now() where node = $5 and not exists (select from published)
             and ({Key}) = (select {Key} from {database.Schema}.runs where node = $5 order by {Key} limit 1))
-        {MarkQuery(database.Schema, 16)}
+        {MarkQuery(database.Schema, 15)}
         """;
 
     private HashSet<(ProjectionId, int, PartitionId)> _keys = [];
@@ -126,7 +125,6 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
         Add(command, NpgsqlDbType.Bigint, runs.ConvertAll(s => (s.ParkedAt ?? s.RetryingAt)?.Position.Offset.Value));
         Add(command, NpgsqlDbType.Text, runs.ConvertAll(s => (s.ParkedAt ?? s.RetryingAt) is { } at ? ShadowEvents.Describe(at) : null));
         Add(command, NpgsqlDbType.Integer, runs.ConvertAll(s => s.Skipped));
-        command.Parameters.Add(new NpgsqlParameter<bool> { TypedValue = database.Level() < BookLevels.V03 }); // 0.2.0 goes by each row
         command.Parameters.Add(new NpgsqlParameter<string[]> { TypedValue = Watched });
         return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
     }

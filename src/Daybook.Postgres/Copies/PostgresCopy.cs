@@ -10,7 +10,7 @@ public static class PostgresCopy
 
     /// <summary>Turns a copy of a book's database into an independent book, for example for staging.</summary>
     /// <remarks>
-    /// <para>The copy gets a new id, needs Daybook 0.3.0 or later, and keeps the read models in the database. It reads the ledgers that the
+    /// <para>The copy gets a new id, needs Daybook 0.6.0 or later, and keeps the read models in the database. It reads the ledgers that the
     /// original has offloaded, but never deletes them. Its reactions, outlets and timers stay off until
     /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If Daybook had stopped the copy because it looked like a database
     /// failover, the copy accepts writes again.</para>

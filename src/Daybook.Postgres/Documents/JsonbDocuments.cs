@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using Daybook.Coordination;
 
 namespace Daybook.Postgres.Documents;
 
@@ -16,16 +15,12 @@ internal sealed class JsonbDocuments(PostgresDatabase database, JsonSerializerOp
 
     private Contents Holds => field ??= Contents.Of(json, type);
 
-    /// <summary>Release 0.2.0 would drop patches, and only a class has room for another member.</summary>
-    private bool WritesPatches => Holds.IsObject && database.Level() >= BookLevels.V03;
-
-    /// <summary>What a written document is read from after it has been on the server.</summary>
-    internal ReadOnlyMemory<byte> Kept(ReadOnlyMemory<byte> written) => WritesPatches ? written : Unpatched(JsonbText.Of(written));
+    /// <summary>What a written document is read from after it has been on the server. Only a class has room for a patch.</summary>
+    internal ReadOnlyMemory<byte> Kept(ReadOnlyMemory<byte> written) => Holds.IsObject ? written : Unpatched(JsonbText.Of(written));
 
     internal ReadOnlyMemory<byte> ToStored(ReadOnlyMemory<byte> written)
     {
-        var mentionsMember = Holds.IsObject && written.Span.IndexOf(s_member) >= 0;
-        var stored = mentionsMember || (WritesPatches && MayChange(written.Span)) ? Patched(written) : written;
+        var stored = Holds.IsObject && (written.Span.IndexOf(s_member) >= 0 || MayChange(written.Span)) ? Patched(written) : written;
         return database.Encoding.IsBytes ? JsonbText.Of(stored) : stored;
     }
 

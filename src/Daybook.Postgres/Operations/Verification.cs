@@ -1,6 +1,5 @@
 using System.Data;
 using System.Globalization;
-using Daybook.Coordination;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Verifying;
@@ -88,7 +87,7 @@ internal static class Verification
         await new PositionCommands(build, context.Schema).ReadAsync(snapshot, cancellationToken).ConfigureAwait(false) switch
         {
             "" when partitions > 1 => "This build runs by partition, so rows that depend on the order of several streams can differ in a "
-                + $"rebuild. A rebuild follows the book's order from level {BookLevels.V05} on, unless the projection opts out.",
+                + "rebuild. A rebuild follows the book's order, unless the projection opts out.",
             var position when position.StartsWith(IOrderedWriter.Left, StringComparison.Ordinal) =>
                 "This build left the book's order while a partition was parked. A rebuild follows the order again.",
             _ => null,

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Daybook.Coordination;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Roles;
 using Daybook.Postgres.Schema;
@@ -45,8 +44,8 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     /// <summary>The book that checkpoints belong to; null when none was named, and then the book is not checked.</summary>
     internal string? Book { get; set; }
 
-    /// <summary>Returns the level of the book, which limits what may be written.</summary>
-    internal Func<Version> Level { get; set; } = () => BookLevels.Newest;
+    /// <summary>Whether an older format stays until <see cref="Book"/> is set, so that a refused start locks no release out.</summary>
+    internal bool AwaitsBook { get; set; }
 
     /// <summary>Checks the book's first claim; null if each projection is claimed separately.</summary>
     internal SchemaEntry? Entry { get; set; }

@@ -19,8 +19,12 @@ internal static class SchemaMigrator
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>: a newer version has migrated the schema.</exception>
     internal static async Task MigrateAsync(NpgsqlConnection connection, PostgresDatabase database, CancellationToken cancellationToken)
     {
-        if (await FormatOfAsync(connection, database, cancellationToken).ConfigureAwait(false) == Format)
+        var found = await FormatOfAsync(connection, database, cancellationToken).ConfigureAwait(false);
+        if (found == Format)
             return;
+        if (found > 0 && database is { AwaitsBook: true, Book: null })
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"The read model database {database} is upgraded once its book has migrated.");
         // A database that is in use cannot simply be created again, and may have had these read models before.
         if (database.Encoding.IsLimited && await connection.ScalarAsync(
             "select not exists (select from pg_stat_user_tables)", cancellationToken).ConfigureAwait(false) is true)

@@ -54,7 +54,7 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
         var changed = _last.Values.OrderBy(r => r.Key);
         if (target.Events is { } events && _rows.Count > 0)
             writes = writes.Append(WriteEvents(events, [.. changed]));
-        var hasOwners = _ownersSize is not null || (target.RecordsOwners && _last.Values.Any(r => r.Owner.Tenant is not null));
+        var hasOwners = _ownersSize is not null || _last.Values.Any(r => r.Owner.Tenant is not null);
         return (hasOwners ? target.Owners.Writes(changed, _ownersSize) : []).Concat(writes)
             .Concat(_deleted.SelectMany(tenant => target.DeletesOf(tenant, hasOwners)));
     }

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
 using Daybook.Projections;
@@ -45,9 +44,6 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
     internal IReadOnlyList<TableColumn> Columns { get; }
 
     internal RowOwners Owners { get; }
-
-    /// <summary>An earlier release changes rows without telling <see cref="Owners"/>, so a shared row could be deleted.</summary>
-    internal bool RecordsOwners => _database.Level() >= BookLevels.V04;
 
     /// <summary>The statement for each kind of change, merged or not, with an array for each column.</summary>
     internal IReadOnlyDictionary<(RowChangeKind Kind, bool Merged), string> Statements { get; }

@@ -22,7 +22,7 @@ public sealed record RestoreOptions
 
     /// <summary>
     /// Whether the restored book's side effects (reactions, message publishing and timers) stay off until
-    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If true, the restored book needs at least Daybook 0.3.0. Default false.
+    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If true, the restored book needs at least Daybook 0.6.0. Default false.
     /// </summary>
     public bool SideEffectsOff { get; init; }
 

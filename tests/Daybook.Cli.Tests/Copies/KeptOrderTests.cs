@@ -60,27 +60,6 @@ public sealed class KeptOrderTests
         Assert.Equal(seen, await copy.Streams.ReadTransactionsAsync().Select(each => each.CommandId).Take(seen.Count).ToListAsync());
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task Consecutive_commands_that_were_repartitioned_without_numbers_keep_their_order(bool imports)
-    {
-        using var books = new TradingBooks(isStopped: false);
-        await using (var first = await books.CreateOldAsync("first", 2, clients: 1))
-            await first.RepartitionAsync(books.At("second", 4), 4);
-        List<CommandId> before;
-        await using (var second = await books.OpenAsync("second", 4))
-        {
-            await second.Admin.FinalizeUpgradeAsync();
-            before = await second.Streams.ReadTransactionsAsync().Select(each => each.CommandId).ToListAsync();
-            if (!imports)
-                await second.RepartitionAsync(books.At("third", 3), 3);
-        }
-        if (imports)
-            await books.ExportAndImportAsync("second", "third", 3);
-
-        await using var third = await books.OpenAsync("third", 3);
-        Assert.Equal(before, await third.Streams.ReadTransactionsAsync().Select(each => each.CommandId).ToListAsync());
-    }
-
     [Fact]
     public void Copied_journals_of_several_owners_get_one_ceiling_and_old_ones_get_none()
     {

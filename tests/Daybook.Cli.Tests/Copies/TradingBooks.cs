@@ -30,22 +30,11 @@ internal sealed class TradingBooks(bool isStopped) : TimeProvider, IDisposable
 
     public ValueTask<Book> OpenAsync(string name, int partitions) => At(name, partitions).OpenAsync(time: this);
 
-    /// <summary>A book with trades from level 0.4.0, and later ones that have numbers.</summary>
+    /// <summary>A book with trades.</summary>
     public async Task<Book> CreateAsync(string name, int partitions)
     {
-        var book = await CreateOldAsync(name, partitions);
-        await book.Admin.FinalizeUpgradeAsync();
-        await TradeAsync(book);
-        return book;
-    }
-
-    /// <summary>A book with trades, at level 0.4.0.</summary>
-    public async Task<Book> CreateOldAsync(string name, int partitions, int clients = 12)
-    {
-        await using (var records = await LocalCoordinator.OpenAsync(Path.Combine(_folder[name], "coordination")))
-            await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(new Version("0.4.0"))));
         var book = await OpenAsync(name, partitions);
-        await TradeAsync(book, 96 / clients, clients);
+        await TradeAsync(book, rounds: 16);
         return book;
     }
 

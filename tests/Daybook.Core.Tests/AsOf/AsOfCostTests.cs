@@ -52,18 +52,6 @@ public sealed class AsOfCostTests(ITestOutputHelper output)
         Assert.Equal(36, (await look.Task).SnapshotVersion);
     }
 
-    [Fact]
-    public async Task Stream_from_before_the_upgrade_is_read_whole_only_once()
-    {
-        const int Events = 20_000;
-        await using var dated = new DatedBook(await LevelBook.AtOldLevelAsync());
-        await WriteAsync(dated, Events, others: 0, byTransfer: false);
-        await dated.FinalizeAsync();
-        Assert.InRange(await ColdReadsAsync(dated, Events / 2), MostReads + 1, Events);
-        foreach (var version in new[] { 2, 399, Events / 2, Events - 1 })
-            Assert.InRange(await ColdReadsAsync(dated, version), 1, MostReads);
-    }
-
     private static async Task WriteAsync(DatedBook dated, int events, int others, bool byTransfer)
     {
         var neighbors = DatedBook.KeysIn(0).Skip(1).Take(others).ToArray();

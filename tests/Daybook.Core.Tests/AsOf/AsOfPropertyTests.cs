@@ -43,8 +43,8 @@ public sealed class AsOfPropertyTests
 
     private static async Task<string?> FindDifferenceAsync(int seed, Reader read)
     {
-        var (random, isOld) = (new Random(seed), seed % 4 == 3);
-        await using var dated = new DatedBook(isOld ? await LevelBook.AtOldLevelAsync() : new LevelBook())
+        var random = new Random(seed);
+        await using var dated = new DatedBook(new LevelBook())
         {
             Limits = limits => limits with { DirtyHeads = 8, SnapshotEvery = 5, LedgerBytes = 20_000, RecoveryPointEvery = 150 },
         };
@@ -54,8 +54,6 @@ public sealed class AsOfPropertyTests
         {
             for (var step = 0; step < 25; step++)
                 await StepAsync(dated, random, hasWrongDates: seed % 2 == 0);
-            if (isOld && round == 3)
-                await dated.FinalizeAsync();
             if (random.Next(3) is var ending and > 0)
                 await dated.OpenAsync(isCrash: ending == 2);
             if (await CompareAsync(dated, random, read) is { } difference)

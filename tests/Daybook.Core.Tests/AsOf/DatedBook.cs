@@ -85,12 +85,6 @@ internal sealed class DatedBook(LevelBook records) : TimeProvider, IAsyncDisposa
         }
     }
 
-    public async Task FinalizeAsync()
-    {
-        await records.FinalizeAsync(Book);
-        await records.UpgradedAsync(Book);
-    }
-
     public ValueTask DisposeAsync() => Book?.DisposeAsync() ?? default;
 
     private sealed class Refusing(DatedBook book) : ForwardingLedgers(book.Store)

@@ -29,24 +29,6 @@ public sealed class DeletedTimesTests
         Assert.Equal(before, await AnswersAsync(third));
     }
 
-    /// <summary>A book at level 0.2.0 has no index, so its placeholders have no times, like all that release 0.3.0 wrote.</summary>
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Unknown_times_fail_until_the_deletion_and_work_after_it(bool isRepartitioned)
-    {
-        await using var first = await TruncatedAsync(await LevelBook.AtOldLevelAsync());
-        await using var second = isRepartitioned ? await RepartitionAsync(first, 3) : null;
-        var dated = second ?? first;
-        await dated.OpenAsync();
-
-        var answers = await AnswersAsync(dated);
-
-        Assert.Equal(["deleted", "deleted", "deleted"], answers[..3]);
-        Assert.Equal(["3", "deleted", "deleted", "deleted"], answers[5..9]);
-        Assert.Equal(["4", "4"], answers[10..12]);
-    }
-
     [Fact]
     public void Golden_ids_of_placeholders()
     {

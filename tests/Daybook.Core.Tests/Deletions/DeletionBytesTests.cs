@@ -62,19 +62,4 @@ public sealed class DeletionBytesTests
         Assert.False(editor.TryEdit(new(RecordKind.Events, edited.WrittenSpan[1..]), again));
         return Task.CompletedTask;
     });
-
-    [Fact]
-    public async Task Book_below_the_level_refuses_and_names_the_remedy()
-    {
-        var records = new MemoryCoordinator();
-        await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(BookLevels.V05)));
-        await using var book = await new DaybookBuilder().UseLedgers(_ => new(new MemoryLedgerStore())).UseCoordinator(_ => new(records))
-            .AddHandlers(typeof(ClubHandlers)).AddTimers().UseSubjectKeys(new Daybook.Subjects.MemorySubjectKeyStore()).OpenAsync();
-        await book.SendAsync(new Join("ann", "mail", "red"), s_id);
-
-        var error = await ClubBook.FailsAsync(ErrorCode.InvalidArgument, book.Admin.DeleteAggregatesAsync([new("member/ann")]).AsTask());
-
-        Assert.Matches(@"Deleting an aggregate .*0\.6\.0.*(?i:finalize)", error.Message);
-        Assert.Empty(await records.ListAsync(BookKeys.Removals));
-    }
 }

@@ -145,30 +145,6 @@ public sealed class PagedBookTests
         Assert.All(reads, ledger => Assert.Contains(ledger, runs));
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public async Task Old_book_converts_when_its_level_is_raised(bool whileItRuns)
-    {
-        await _book.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        await using (var book = await _book.OpenAsync())
-        {
-            await FillAsync(book, 1, 2000);
-            await book.TruncateAsync(default, book.Partitions[0].Head!.Value);
-            Assert.True(await _book.ManifestAsync() is { Heads: null, RecoveryPoint.Heads: null, Start.Value: > 0 });
-            if (whileItRuns)
-                await book.Admin.FinalizeUpgradeAsync();
-            await FillAsync(book, 2001, 100);
-            await Wait.UntilAsync(async () => !whileItRuns || await HeadsInMemoryAsync(book) < 500, "the heads had left the table");
-            await ExpectAsync(book, 2100);
-        }
-        await new LevelRaise(new StoredBook(_book.Ledgers, _book.Records), Scheduler.ThreadPool, TimeProvider.System).RunAsync(default);
-
-        await using var again = await _book.OpenAsync();
-
-        Assert.InRange(await HeadsInMemoryAsync(again), 0, MostHeads);
-        await ExpectAsync(again, 2100);
-        await Wait.UntilAsync(async () => (await _book.ManifestAsync()).RecoveryPoint!.Heads is not null, "the heads were not dumped");
-    }
-
     [Fact]
     public async Task Listing_continues_with_another_owner()
     {

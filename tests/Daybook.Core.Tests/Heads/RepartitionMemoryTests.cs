@@ -24,7 +24,7 @@ public sealed class RepartitionMemoryTests
     public async Task Heads_of_a_truncated_book_do_not_pile_up()
     {
         var end = await WriteTruncatedAsync();
-        var identity = new JournalIdentity(Guid.NewGuid(), 1, default) { Level = BookLevels.V03 };
+        var identity = new JournalIdentity(Guid.NewGuid(), 1, default) { Level = BookLevels.Newest };
         var target = new TargetJournal(new MemoryLedgerStore(), identity, new Epoch(100), s_options, _memory);
         var source = new SourceJournal(_book.Ledgers, _book.Records, default, _memory);
         using var notes = new CopyNotes(new MemoryLedgerStore(), identity.Origin(LedgerPurpose.Heads, new Epoch(100)), _memory);

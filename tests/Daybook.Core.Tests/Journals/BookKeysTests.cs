@@ -62,12 +62,11 @@ public sealed class BookKeysTests
     [Theory]
     [InlineData(true, "features/notes")]
     [InlineData(false, "feature-caches/notes")]
-    public async Task Record_of_a_feature_says_by_its_key_whether_it_is_copied_and_needs_the_level(bool isCopied, string key)
+    public async Task Record_of_a_feature_says_by_its_key_whether_it_is_copied(bool isCopied, string key)
     {
         var (book, record) = (new StoredBook(new MemoryLedgerStore(), new MemoryCoordinator()), new FeatureRecord("notes", isCopied));
 
-        await record.ChangeAsync(book, BookLevels.V04, _ => 7, default);
-        await Assert.ThrowsAsync<DaybookException>(() => record.ChangeAsync(book, BookLevels.V03, _ => 8, default));
+        await record.ChangeAsync(book, _ => 7, default);
 
         Assert.Equal("7"u8.ToArray(), (await book.Coordinator.ReadAsync(key))!.Value.ToArray());
     }

@@ -82,23 +82,6 @@ public sealed class RejectionListTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Rejections_name_their_aggregates_once_the_upgrade_is_finalized()
-    {
-        var stores = await LevelBook.AtOldLevelAsync();
-        await using var book = await stores.OpenAsync();
-        var old = await book.SendAsync(new Change("b", 1), Books.NewId(), new CommandOptions().With("daybook.streams", "wallet/b"));
-        await stores.FinalizeAsync(book);
-        await stores.PassTimeUntilAsync(
-            async () => (await book.FindCommandAsync((await book.Send(new Change("b", 1))).CommandId))!.HasAllAggregates,
-            "the level is raised");
-
-        var list = await book.RejectionsOfAsync<Wallet>("b");
-
-        Assert.Equal((1, true), (list.Commands.Count, list.HasUnattributed));
-        Assert.True(await book.FindCommandAsync(old.CommandId) is { Type: "Change", Aggregates: [], HasAllAggregates: false });
-    }
-
-    [Fact]
     public async Task Rejection_whose_aggregates_do_not_fit_its_record_is_recorded_without_them_and_the_list_says_so()
     {
         await using var book = await Books.OpenAsync(options: options => options.MaxRecordBytes = 1024);

@@ -91,13 +91,11 @@ public sealed class JournalFollowerTests
     [Fact]
     public async Task Runs_of_an_interrupted_conversion_count_only_once_the_replay_has_reached_them()
     {
-        await _book.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
         await using (var book = await _book.OpenAsync())
             await AddAsync(book, "w", 30);
         var takeover = new JournalTakeover(_book.Ledgers, _book.Records, s_journal, Scheduler.ThreadPool);
         await using (var journal = await takeover.RunAsync(new Epoch(50), default))
         {
-            await journal.RaiseAsync(BookLevels.V03, default);
             await CatchUpAsync();
             using var heads = new HeadIndexer(new JournalHeads(journal), HeadMemory.Default(Scheduler.ThreadPool));
             var state = await new PartitionRecovery(1000, warning => throw warning, dirtyHeads: 1000)

@@ -10,7 +10,7 @@ public sealed class RecoveryPointCaptureTests
     /// <summary>Between two slices the partition goes on; replaying what came after the offset must give what the owner knows at the
     /// end.</summary>
     [Fact]
-    public void J6_recovery_point_taken_while_the_partition_goes_on_restores_what_the_owner_knows()
+    public void J6_recovery_point_taken_while_the_partition_goes_on_restores_its_commands()
     {
         var owner = new PartitionState(Window);
         for (var i = 0; i < 15_000; i++)
@@ -19,30 +19,16 @@ public sealed class RecoveryPointCaptureTests
         var restored = new PartitionState(Window);
         var restore = new RecoveryPointRestore(restored);
         using var capture = new RecoveryPointCapture(owner, new JournalOffset(after), new LedgerId(2));
-        for (var next = after; capture.Next(streams: 100, new Epoch(1)) is { } entry; next += 700)
+        for (var next = after; capture.Next(new Epoch(1)) is { } entry; next += 700)
         {
             using (entry)
                 restore.Apply(entry.Bytes.Span);
             for (var i = next; i < next + 700; i++)
                 Apply(owner, i);
         }
-        Assert.True(restore.IsComplete);
         for (var i = after; i < owner.Commands.Added; i++)
             Apply(restored, i);
         Assert.Equal(owner.Commands.InOrder(), restored.Commands.InOrder());
-        Assert.Equal(Streams(owner), Streams(restored));
-    }
-
-    [Fact]
-    public void Slices_hold_so_many_streams_and_none_that_is_empty_or_came_after_the_offset()
-    {
-        var (owner, restored) = (new PartitionState(Window), new PartitionState(Window));
-        for (var i = 0; i < 5; i++)
-            owner.Streams.GetOrAdd($"stream/{i}").Version = i;
-        using var capture = new RecoveryPointCapture(owner, default, new LedgerId(2));
-        owner.Streams.GetOrAdd("stream/later").Version = 1;
-
-        Assert.Equal([1, 3, 4, 4], Restore(capture, restored).Select(_ => restored.Streams.Count).ToList());
     }
 
     [Fact]
@@ -62,11 +48,11 @@ public sealed class RecoveryPointCaptureTests
         Assert.Equal((1000, 1000), (restored.Prepared.Count, restored.Decided.Count));
     }
 
-    /// <summary>Restores slices of two streams, one after the other, and gives the bytes of each.</summary>
+    /// <summary>Restores the slices, one after the other, and gives the bytes of each.</summary>
     private static IEnumerable<int> Restore(RecoveryPointCapture capture, PartitionState state)
     {
         var restore = new RecoveryPointRestore(state);
-        while (capture.Next(streams: 2, new Epoch(1)) is { } entry)
+        while (capture.Next(new Epoch(1)) is { } entry)
         {
             using (entry)
             {
@@ -76,17 +62,6 @@ public sealed class RecoveryPointCaptureTests
         }
     }
 
-    /// <summary>One command, which adds an event to one of many streams, and now and then one that ends without any.</summary>
-    private static void Apply(PartitionState state, int number)
-    {
-        var at = new Location(new LedgerId(1), (uint)number, 24);
-        state.Commands.Add(new CommandId(new Guid(number + 1, 0, 0, new byte[8])), at);
-        if (number % 7 == 0)
-            state.Streams.Forget(state.Streams.GetOrAdd($"empty/{number}"));
-        var head = state.Streams.GetOrAdd($"stream/{number % 3000 + number / 5000}");
-        (head.Version, head.Last) = (number + 1, at);
-    }
-
-    private static IEnumerable<(string, long, Location)> Streams(PartitionState state) =>
-        state.Streams.All.Select(head => (head.Name, head.Version, head.Last)).OrderBy(head => head.Name, StringComparer.Ordinal);
+    private static void Apply(PartitionState state, int number) =>
+        state.Commands.Add(new CommandId(new Guid(number + 1, 0, 0, new byte[8])), new Location(new LedgerId(1), (uint)number, 24));
 }

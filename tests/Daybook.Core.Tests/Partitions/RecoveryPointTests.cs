@@ -103,14 +103,10 @@ public sealed class RecoveryPointTests
     }
 
     [Theory]
-    [InlineData(400, 100, false, false)]
-    [InlineData(600, 100, true, true)]
-    [InlineData(600, 700, true, false)]
-    [InlineData(600, 700, false, true)]
-    public async Task J6_book_that_is_closed_writes_a_recovery_point_that_pays(int commands, int least, bool isOld, bool isWritten)
+    [InlineData(400, 100, false)]
+    [InlineData(600, 700, true)]
+    public async Task J6_book_that_is_closed_writes_a_recovery_point_that_pays(int commands, int least, bool isWritten)
     {
-        if (isOld)
-            await _records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
         var builder = Books.Builder(_ledgers, _records, o => (o.Partitions, o.RecoveryPointEvery, o.SnapshotEvery) = (1, 1000, 0));
         builder.Setup.UseSeams(_ => new() { Limits = limits => limits with { LeastRecordsForClosingPoint = least } });
         JournalOffset? head;

@@ -101,6 +101,6 @@ public sealed class RecoveryPointWriterTests
     {
         var request = (CaptureRequest)input;
         var capture = request.Capture ?? new RecoveryPointCapture(new PartitionState(10), _next, request.Ledger);
-        request.Answer(new CapturedSlice(capture, capture.Next(request.Streams, new Epoch(1))));
+        request.Answer(new CapturedSlice(capture, capture.Next(new Epoch(1))));
     }
 }

@@ -50,7 +50,7 @@ public sealed class IncompleteReadModelTests
     public async Task Read_model_of_an_earlier_release_gets_one_warning_if_events_have_expired()
     {
         var last = await ExpireAsync();
-        await _book.Records.DeleteAsync(BookKeys.Naming, (await _book.Records.ReadAsync(BookKeys.Naming))!.Version);
+        await Upgrading.OldLevels.LowerAsync(_book.Records, level: null);
 
         for (var start = 0; start < 2; start++)
         {

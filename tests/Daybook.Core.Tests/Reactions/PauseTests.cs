@@ -120,17 +120,6 @@ public sealed class PauseTests
         Assert.Null(await book.Records.ReadAsync(BookKeys.Pauses));
     });
 
-    [Fact]
-    public void Book_that_an_earlier_release_may_run_cannot_be_paused() => ProgressBook.Run(async book =>
-    {
-        await book.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(BookLevels.V05)));
-        await book.OpenAsync();
-
-        await AssertRefusedAsync(ErrorCode.InvalidArgument, "upgrade finalize", () => book.Book.Admin.PauseConsumerAsync(Charge).AsTask());
-
-        Assert.Null(await book.Records.ReadAsync(BookKeys.Pauses));
-    });
-
     [Theory, InlineData(true), InlineData(false)]
     public void Removed_reaction_loses_its_pause_when_it_is_retired_or_resumed(bool retires) => ProgressBook.Run(async book =>
     {

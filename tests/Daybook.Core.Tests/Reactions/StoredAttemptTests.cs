@@ -160,18 +160,6 @@ public sealed class StoredAttemptTests
     }
 
     [Fact]
-    public void Nothing_is_stored_below_the_level_that_has_the_record() => ProgressBook.Run(async book =>
-    {
-        await book.Records.CreateAsync("book/naming", """{"format":1,"naming":"Exact","mixed":false}"""u8.ToArray());
-        await book.OpenAsync();
-        book.IsServiceDown = true;
-        await book.OrderAsync(1);
-        await book.OpenAsync();
-        Assert.Equal(ProjectionState.Retrying, book.Status.State);
-        Assert.Empty(await book.Records.ListAsync("attempts"));
-    });
-
-    [Fact]
     public void Record_keeps_its_bytes_and_a_damaged_one_counts_as_none()
     {
         const string Golden = """{"format":1,"epoch":7,"isMarked":true,"events":[{"offset":42,"event":"0123456789ab","count":3,""" +

@@ -44,15 +44,13 @@ public sealed class ClaimBytesTests
     }
 
     [Fact]
-    public void Entry_with_a_claim_has_its_bit_and_needs_the_level()
+    public void Entry_with_a_claim_has_its_bit()
     {
         using var encoder = new RecordEncoder();
 
         ClaimRecord.Write(encoder, s_key, Time, causedAt: 0, s_claimants);
 
-        Assert.Equal(0x0100, (int)EntryFormat.For(encoder.Features, BookLevels.V06).Features);
-        var refused = Assert.Throws<DaybookException>(() => EntryFormat.For(encoder.Features, BookLevels.V05));
-        Assert.Contains("level 0.6.0", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(0x0100, (int)encoder.Features);
     }
 
     [Fact]

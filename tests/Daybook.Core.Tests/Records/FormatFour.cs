@@ -10,7 +10,7 @@ internal static class FormatFour
     public static readonly EventData Result = new("Shop.Ticket", "{\"number\":7}"u8.ToArray());
 
     public static readonly CommandHeader Header = new(
-        TwoPartitions.Id(1), new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).Ticks,
+        FormatOne.Id(1), new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).Ticks,
         new CommandOptions { Tenant = "tenant", Headers = new Dictionary<string, string> { ["user"] = "ada" } }, 0x1122334455667788)
     {
         Result = Result,

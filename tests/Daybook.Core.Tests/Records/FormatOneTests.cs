@@ -32,13 +32,13 @@ public sealed class FormatOneTests
     {
         await using var book = await OpenAsync(withRecoveryPoints);
         foreach (var accepted in new[] { 1, 2, 3, 6, 7, 9, 10 })
-            Assert.IsType<Outcome.Accepted>(await book.OutcomeOfAsync(TwoPartitions.Id(accepted)));
-        Assert.Equal(new Outcome.Rejected(TwoPartitions.Id(4), "insufficient", "0 is less than 1."),
-            await book.OutcomeOfAsync(TwoPartitions.Id(4)));
-        Assert.Equal(new Outcome.Conflict(TwoPartitions.Id(5), new StreamId("wallet/alice"), new StreamVersion(2)),
-            await book.OutcomeOfAsync(TwoPartitions.Id(5)));
-        Assert.Equal(new Outcome.Rejected(TwoPartitions.Id(8), "insufficient", null), await book.OutcomeOfAsync(TwoPartitions.Id(8)));
-        Assert.Null(await book.OutcomeOfAsync(TwoPartitions.Id(11)));
+            Assert.IsType<Outcome.Accepted>(await book.OutcomeOfAsync(FormatOne.Id(accepted)));
+        Assert.Equal(new Outcome.Rejected(FormatOne.Id(4), "insufficient", "0 is less than 1."),
+            await book.OutcomeOfAsync(FormatOne.Id(4)));
+        Assert.Equal(new Outcome.Conflict(FormatOne.Id(5), new StreamId("wallet/alice"), new StreamVersion(2)),
+            await book.OutcomeOfAsync(FormatOne.Id(5)));
+        Assert.Equal(new Outcome.Rejected(FormatOne.Id(8), "insufficient", null), await book.OutcomeOfAsync(FormatOne.Id(8)));
+        Assert.Null(await book.OutcomeOfAsync(FormatOne.Id(11)));
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class FormatOneTests
         var first = await book.Streams.ReadAsync(new StreamId("wallet/alice")).FirstAsync();
         Assert.Equal(new EventMetadata
         {
-            CommandId = TwoPartitions.Id(1),
+            CommandId = FormatOne.Id(1),
             Time = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero),
             CausationId = FormatOne.Options.CausationId,
             CorrelationId = FormatOne.Options.CorrelationId,
@@ -59,7 +59,7 @@ public sealed class FormatOneTests
         Assert.Equal([("one", "01FF"), ("two", "")], raw.Select(e => (e.Type, Convert.ToHexString(e.Data.Span))));
         var bob = await book.Streams.ReadAsync(new StreamId("wallet/bob")).ToListAsync();
         Assert.Equal([1, 2, 3], bob.Select(e => e.Version.Value));
-        Assert.Equal(TwoPartitions.Id(7), bob[1].Metadata.CommandId);
+        Assert.Equal(FormatOne.Id(7), bob[1].Metadata.CommandId);
     }
 
     [Theory]
@@ -68,7 +68,7 @@ public sealed class FormatOneTests
     public async Task Another_command_under_an_id_is_refused_where_its_record_has_a_fingerprint(string file, bool isRefused)
     {
         await using var book = await OpenAsync(withRecoveryPoints: true, file);
-        var again = book.SendAsync(new Change("bob", 1), TwoPartitions.Id(2)).AsTask();
+        var again = book.SendAsync(new Change("bob", 1), FormatOne.Id(2)).AsTask();
         if (isRefused)
             Assert.Equal(ErrorCode.CommandIdReused, (await Assert.ThrowsAsync<DaybookException>(() => again)).Code);
         else

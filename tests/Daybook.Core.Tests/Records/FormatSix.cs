@@ -37,12 +37,11 @@ internal sealed class FormatSix
 
     public static CommandId IdOf(object command) => CommandId.From("format-6", command.GetType().Name);
 
-    /// <summary>A new book at level 0.2.0 with the fixed keys.</summary>
+    /// <summary>A new book with the fixed keys.</summary>
     public static async Task<FormatSix> EmptyAsync()
     {
         var stores = new FormatSix();
         await stores.Keys.AddAsync([AnnsKey, HashKey]);
-        await stores.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
         return stores;
     }
 

@@ -78,45 +78,13 @@ public sealed partial class FormatSixTests
     }
 
     [Fact]
-    public async Task Only_entries_with_personal_data_outside_events_state_format_6()
+    public async Task Only_entries_with_personal_data_outside_events_have_the_feature()
     {
         var stores = await EmptyAsync();
         await using var book = await FillAsync(stores);
         var entries = await stores.EntriesAsync();
-        Assert.All(FormatSix.Commands, each => Assert.Equal(each.Format, entries.Single(entry => HasCommand(entry, each.Command))[1]));
-    }
-
-    [Fact]
-    public async Task Participant_that_prepares_a_hashed_claim_states_format_6()
-    {
-        var stores = await EmptyAsync();
-        await using var book = await stores.OpenAsync(partitions: 8);
-        for (var i = 0; i < 4; i++)
-            await book.Send(new Join($"m{i}", $"{i}{Email}"));
-        var prepared = (await stores.EntriesAsync()).FindAll(PreparesClaim);
-        Assert.NotEmpty(prepared);
-        Assert.All(prepared, entry => Assert.Equal(6, entry[1]));
-    }
-
-    [Fact]
-    public async Task Recovery_points_state_format_6_once_the_journal_has_it()
-    {
-        var written = await EmptyAsync();
-        await using (var book = await FillAsync(written))
-            Assert.Equal(6, await FormatOfNextPointAsync(written, book));
-        foreach (var reopened in new[] { written, await StoredAsync() }) // from a recovery point, and from a replay
-        {
-            await using var book = await reopened.OpenAsync();
-            Assert.Equal(6, await FormatOfNextPointAsync(reopened, book));
-        }
-    }
-
-    [Fact]
-    public async Task Recovery_points_of_other_journals_keep_format_2()
-    {
-        var stores = await EmptyAsync();
-        await using var book = await stores.OpenAsync();
-        Assert.Equal(2, await FormatOfNextPointAsync(stores, book));
+        Assert.All(FormatSix.Commands, each => Assert.Equal(each.Format == 6,
+            EntryFormat.Of(entries.Single(entry => HasCommand(entry, each.Command))).Features.HasFlag(EntryFeatures.SealedValues)));
     }
 
     private static bool HasCommand(byte[] entry, object command) => entry.AsSpan().IndexOf(IdOf(command).Value.ToByteArray()) >= 0;
@@ -131,35 +99,11 @@ public sealed partial class FormatSixTests
         return book;
     }
 
-    private static async Task<int> FormatOfNextPointAsync(FormatSix stores, Book book)
-    {
-        var before = await PointAsync();
-        EventData[] events = [new("line", default)];
-        await Task.WhenAll(Enumerable.Range(0, 1000).Select(async _ =>
-            await book.Streams.AppendAsync(new StreamId("log/a"), ExpectedVersion.Any, events, Books.NewId())));
-        await Wait.UntilAsync(async () => await PointAsync() != before, "a recovery point is taken");
-        var ledger = await stores.Ledgers.OpenAsync((await PointAsync())!.Ledger);
-        return (await ledger.ReadAsync(ledger.LastAddConfirmed)).Data.Span[1];
-
-        async Task<RecoveryPoint?> PointAsync() =>
-            JournalManifest.Parse("journals/0", (await stores.Records.ReadAsync("journals/0"))!.Value.Span).RecoveryPoint;
-    }
-
     private static ValueTask<List<CommandScheduled>> TimersAsync(Book book) =>
         book.StoredEventsAsync().Select(e => book.Model.Codec.Read(e)).OfType<CommandScheduled>().ToListAsync();
 
     private static async Task<IEnumerable<string>> ClaimsAsync(FormatSix stores) => (await stores.EntriesAsync())
         .SelectMany(entry => ClaimName().Matches(Encoding.Latin1.GetString(entry))).Select(found => found.Value).Distinct();
-
-    private static bool PreparesClaim(byte[] entry)
-    {
-        for (var record = new RecordCursor(entry); record.MoveNext();)
-        {
-            if (record.Kind == RecordKind.Prepared && record.Body.IndexOf("member.email/#"u8) >= 0)
-                return true;
-        }
-        return false;
-    }
 
     private static string[] SealedIn(IEnumerable<byte[]> entries) =>
     [

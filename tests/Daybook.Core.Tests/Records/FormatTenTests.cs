@@ -45,14 +45,6 @@ public sealed class FormatTenTests
     }
 
     [Fact]
-    public void Feature_without_a_number_is_refused_at_the_old_level_with_the_remedy()
-    {
-        var refused = Assert.Throws<DaybookException>(() => EntryFormat.For(Future | EntryFeatures.Batches, BookLevels.V02));
-        Assert.Contains("needs the book at level 0.3.0", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("daybook upgrade finalize", refused.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void Recovery_point_or_copy_of_an_entry_with_a_feature_without_a_number_states_format_10() =>
         Assert.Equal(new EntryFormat(10, Future), EntryFormat.Least(Future));
 
@@ -70,7 +62,7 @@ public sealed class FormatTenTests
             RecordBodies.WriteEnd(entry.Encoder, HandJournal.Id(number));
         entry.Complete();
         entry.Encoder.Require(features);
-        entry.Seal(HandJournal.Epoch, BookLevels.V03);
+        entry.SealRecords(HandJournal.Epoch);
         return entry.Bytes.ToArray();
     }
 }

@@ -13,7 +13,7 @@ internal static class FormatThree
     public static readonly string[] Tags = ["course:physics", "student:ada"];
     public static readonly Dictionary<string, string> Custom = new() { ["user"] = "ada", ["source"] = "web" };
     private static readonly CommandHeader s_header =
-        new(TwoPartitions.Id(1), new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).Ticks, new CommandOptions { Tenant = "tenant" },
+        new(FormatOne.Id(1), new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).Ticks, new CommandOptions { Tenant = "tenant" },
             0x1122334455667788);
 
     private static readonly CommandHeader s_custom = s_header with { Options = s_header.Options with { Headers = Custom } };

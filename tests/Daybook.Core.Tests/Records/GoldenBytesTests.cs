@@ -15,10 +15,6 @@ public sealed class GoldenBytesTests
     }
 
     [Fact]
-    public void Entries_have_the_bytes_of_format_2() =>
-        Assert.Equal(WithOneTimePerTransaction(JournalFixture.Read(FormatOne.FileOfFormatTwo)), FormatOne.Write().ToString());
-
-    [Fact]
     public void Entries_have_the_bytes_of_format_3() =>
         Assert.Equal(JournalFixture.Read(FormatThree.File).ToString(), FormatThree.Write().ToString());
 
@@ -86,33 +82,4 @@ public sealed class GoldenBytesTests
     [InlineData("konto/ä€", 4096, 3559)]
     public void Streams_stay_in_their_partition_for_ever(string stream, int partitions, int expected) =>
         Assert.Equal(new PartitionId(expected), new PartitionMap(partitions).Of(new StreamId(stream)));
-
-    /// <summary>The released file stamps the outcome of a transaction when it is recorded, which the format allows. This gives it the
-    /// time of the handler, as the prepared records have.</summary>
-    private static string WithOneTimePerTransaction(JournalFixture fixture)
-    {
-        const byte RejectedTransfer = 8; // its handler ran two turns before its record was written
-        var prepared = new Dictionary<CommandId, byte[]>();
-        foreach (var kind in new[] { RecordKind.Prepared, RecordKind.Decision, RecordKind.Rejected })
-        {
-            foreach (var (_, bytes) in fixture.Entries.Where(entry => entry.Name.StartsWith("journal", StringComparison.Ordinal)))
-            {
-                var frame = EntryFrame.Open(bytes, default, default);
-                for (var cursor = new RecordCursor(bytes); cursor.MoveNext();)
-                {
-                    if (cursor.Kind != kind || !bytes.Overlaps(cursor.Read().Command.Bytes, out var at))
-                        continue;
-                    var time = bytes.AsSpan(at + 16, sizeof(long)); // it follows the command id
-                    if (kind == RecordKind.Prepared)
-                        prepared[cursor.Read().Command.Id] = time.ToArray();
-                    else if (prepared.TryGetValue(cursor.Read().Command.Id, out var first))
-                        first.CopyTo(time);
-                    else if (kind == RecordKind.Rejected && bytes[at] == RejectedTransfer)
-                        BinaryPrimitives.WriteInt64LittleEndian(time, cursor.Read().Command.Time.AddSeconds(-2).UtcTicks);
-                }
-                frame.Seal(bytes, EntryFormat.Of(bytes));
-            }
-        }
-        return fixture.ToString();
-    }
 }

@@ -21,7 +21,7 @@ public sealed class RemovedRecordTests
         RecordBodies.BeginDecision(entry.Encoder, transaction, [new PartitionId(2)]);
         EventsRecord.Write(entry.Encoder, header, resultVersion: 5, groups: 0);
         entry.Complete();
-        entry.Seal(new Epoch(7), BookLevels.V03);
+        entry.SealRecords(new Epoch(7));
         var stored = new JournalEntry(default, 0, new EntryFrame(new Epoch(7), entry.First, entry.Count), entry.Bytes.ToArray());
 
         var removed = EntryEdit.Apply(stored, new Remover())!.Value;

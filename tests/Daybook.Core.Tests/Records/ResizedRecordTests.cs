@@ -50,7 +50,7 @@ public sealed class ResizedRecordTests
             RecordBodies.WriteEnd(entry.Encoder, Id(number));
             entry.Complete();
         }
-        entry.Seal(new Epoch(7), BookLevels.V03);
+        entry.SealRecords(new Epoch(7));
         return new JournalEntry(default, 0, new EntryFrame(new Epoch(7), entry.First, entry.Count), entry.Bytes.ToArray());
     }
 

@@ -47,21 +47,6 @@ public sealed class RefusedRedactionTests
     }
 
     [Fact]
-    public async Task Book_at_the_old_level_is_refused_until_it_is_finalized()
-    {
-        await using var cards = new CardBook();
-        await cards.Coordinator.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        await (await cards.OpenAsync()).SpreadAsync();
-
-        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await cards.Book.Admin.RedactAsync(Request));
-        await cards.Book.Admin.FinalizeUpgradeAsync();
-        await cards.Book.Admin.RedactAsync(Request);
-
-        Assert.Contains("daybook upgrade finalize", refused.Message, StringComparison.Ordinal);
-        Assert.Empty(await cards.SearchAsync());
-    }
-
-    [Fact]
     public async Task Earlier_unique_value_is_redacted_and_its_claim_is_reported()
     {
         await using var cards = await OpenAsync();

@@ -64,7 +64,6 @@ public sealed class LoadCostTests
     [Fact]
     public async Task Participant_of_transactions_gets_snapshots_by_cost_too()
     {
-        await _records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest)); // has no stream index
         await using (var book = await Books.OpenAsync(_ledgers, _records, o => o.Partitions = 2))
         {
             var keys = Enumerable.Range(0, 20).ToLookup(i => new PartitionMap(2).Of(new StreamId($"wallet/{i}")).Value, i => $"{i}");

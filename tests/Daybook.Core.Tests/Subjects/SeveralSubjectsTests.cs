@@ -34,7 +34,7 @@ public sealed class SeveralSubjectsTests
     [Theory, InlineData("ann"), InlineData("bob")]
     public async Task Detail_is_erased_with_either_subject(string forgotten)
     {
-        await using var book = await OpenAsync(BookLevels.V04);
+        await using var book = await OpenAsync();
         var id = Books.NewId();
         await book.SendAsync(new Introduce("ann", "bob"), id);
         Assert.Equal("Name of ann knows Name of bob", await DetailAsync(book, id));
@@ -45,21 +45,9 @@ public sealed class SeveralSubjectsTests
     }
 
     [Fact]
-    public async Task Book_at_an_earlier_level_does_not_record_a_detail_that_needs_two_keys()
-    {
-        await using var book = await OpenAsync(BookLevels.V03);
-        var id = Books.NewId();
-
-        var sent = await book.SendAsync(new Introduce("ann", "bob"), id);
-
-        Assert.Equal("Name of ann knows Name of bob", Assert.IsType<Outcome.Rejected>(sent).Detail);
-        Assert.Null(await DetailAsync(book, id));
-    }
-
-    [Fact]
     public async Task Quote_from_a_command_is_erased_with_the_subject_that_the_command_names()
     {
-        await using var book = await OpenAsync(BookLevels.V04);
+        await using var book = await OpenAsync();
         var id = Books.NewId();
         await book.SendAsync(new BringFriend("ann", "eve", "Eve Smith"), id);
         Assert.Equal("Eve Smith is barred", await DetailAsync(book, id));
@@ -72,11 +60,9 @@ public sealed class SeveralSubjectsTests
     private static async Task<string?> DetailAsync(Book book, CommandId id) =>
         Assert.IsType<Outcome.Rejected>(await book.OutcomeOfAsync(id)).Detail;
 
-    private static async Task<Book> OpenAsync(Version level)
+    private static async Task<Book> OpenAsync()
     {
-        var records = new MemoryCoordinator();
-        await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(level)));
-        var book = await new DaybookBuilder().UseMemory().UseCoordinator(_ => new(records)).AddHandlers(typeof(Handlers)).OpenAsync();
+        var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers)).OpenAsync();
         foreach (var guest in new[] { "ann", "bob" })
             await book.Send(new Arrive(guest, $"Name of {guest}"));
         return book;

@@ -65,28 +65,6 @@ public sealed class ParkedLetterTests
         Assert.Empty(await shared.Owner.Streams.ParkedAsync("mails"));
     }, seeds: 1);
 
-    [Fact]
-    public async Task Events_stay_in_the_record_until_the_level_is_raised()
-    {
-        var stores = await LevelBook.AtOldLevelAsync();
-        await using var book = await stores.OpenAsync();
-        var mailer = new Mailer(book, Park("No address."), new EventFilter { Category = "log" });
-        await ReadingBed.AppendAsync(book, "log/1");
-        await Wait.UntilAsync(async () => (await book.Streams.ParkedAsync("mails")).Count == 1, "the event is parked");
-        await mailer.StopAsync();
-        var parked = await book.Streams.ParkedAsync("mails");
-        Assert.True(await StateAsync() is { Parked.Count: 1, HasLetters: false });
-
-        await stores.FinalizeAsync(book);
-        mailer = new Mailer(book, Park("No address."), new EventFilter { Category = "log" });
-        await Wait.UntilAsync(async () => await StateAsync() is { Parked.Count: 0 }, "the event is a dead letter");
-        await mailer.StopAsync();
-
-        Assert.Equal(parked, await book.Streams.ParkedAsync("mails"));
-
-        async Task<SubscriptionState> StateAsync() => SubscriptionState.Parse((await stores.ReadAsync("subscriptions/mails"))!);
-    }
-
     private static Func<DeliveredEvent, Task> Park(string reason) => next =>
     {
         next.Park(reason);

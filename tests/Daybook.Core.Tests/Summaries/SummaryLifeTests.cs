@@ -11,27 +11,6 @@ public sealed class SummaryLifeTests
     private readonly SummaryBed _bed = new();
 
     [Fact]
-    public async Task Old_book_gets_no_summaries_before_its_level_is_raised_and_all_of_them_afterwards()
-    {
-        await _bed.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        await using (var old = await _bed.OpenAsync(Tiny, 1))
-        {
-            await MixAsync(old, 20);
-            old.OwnerOf(default).Summaries.Tick();
-            await old.OwnerOf(default).Summaries.IdleAsync();
-            Assert.Equal(20, await LoopbackNetwork.ClientOf(old).Streams.ReadAllAsync(filter: Refunds).CountAsync());
-            Assert.False((await old.Client.Partitions.RecordedRangeAsync(default, default)).TakesFilters);
-        }
-        Assert.Empty(await _bed.OfPurposeAsync(LedgerPurpose.Summaries));
-
-        await using var book = await _bed.OpenAsync(Tiny, 1);
-        await book.Admin.FinalizeUpgradeAsync();
-        await CoveredAsync(book);
-
-        await ExpectSkippingAsync(book, 20);
-    }
-
-    [Fact]
     public async Task New_owner_reads_nothing_for_missing_summaries_at_first()
     {
         await using (var first = await _bed.OpenAsync(partitions: 1))
@@ -145,7 +124,7 @@ public sealed class SummaryLifeTests
     {
         var recent = new RecentSummaries(default, new() { RangeBytes = 1 });
         for (var i = 0u; i < 100_000; i++)
-            recent.Offer(new JournalEntry(default, i, new EntryFrame(default, new(i), 1), new byte[EntryFrame.HeaderBytes]), true);
+            recent.Offer(new JournalEntry(default, i, new EntryFrame(default, new(i), 1), new byte[EntryFrame.HeaderBytes]));
 
         var kept = recent.UpTo(new JournalOffset(long.MaxValue));
         Assert.InRange(kept.Count, 1, 4096);

@@ -28,23 +28,6 @@ public sealed class TenantSuspensionTests
     });
 
     [Fact]
-    public async Task Book_of_an_earlier_release_lists_its_tenants_and_must_be_finalized_for_more()
-    {
-        var stored = new ReleasedBook(builder => builder.AddHandlers(typeof(ClubHandlers)).UseSubjectKeys(new MemorySubjectKeyStore()));
-        await stored.WriteAsFirstReleaseAsync(async old => await old.ForTenant("north").SendAsync(s_ann, CommandId.From("join", "ann")));
-        await using var book = await stored.OpenAsync();
-
-        Assert.Equal("north", Assert.Single(await book.Admin.ListTenantsAsync()).Name);
-        foreach (var call in new[] { book.Admin.SuspendTenantAsync("north").AsTask(), book.Admin.DeleteTenantAsync("north").AsTask() })
-            Assert.Contains("finalize", (await ClubBook.FailsAsync(ErrorCode.InvalidArgument, call)).Message, StringComparison.Ordinal);
-        Assert.Equal(TenantState.Active, (await book.Admin.GetTenantAsync("north")).State);
-
-        await book.Admin.FinalizeUpgradeAsync();
-        await book.Admin.DeleteTenantAsync("north");
-        Assert.Empty(await book.Streams.StreamsAsync("member").ToListAsync());
-    }
-
-    [Fact]
     public void Suspended_tenant_is_read_only_across_a_restart_and_loses_nothing() => ClubBook.Run(async club =>
     {
         var (done, refused) = (club.NewId(), club.NewId());

@@ -7,12 +7,12 @@ namespace Daybook.Core.Tests.Upgrading;
 /// <summary>Raising the level of a running book.</summary>
 public sealed class FinalizeTests
 {
-    private const string RaisingRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.2.0","raising":"0.7.0"}""";
+    private const string RaisingRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.6.0","raising":"0.7.0"}""";
 
     [Fact]
-    public async Task Standby_finalizes_and_the_owner_switches_formats_without_a_takeover()
+    public async Task Standby_finalizes_and_the_owner_raises_its_journals_without_a_takeover()
     {
-        var stores = await LevelBook.AtOldLevelAsync();
+        var stores = await LevelBook.AtPreviousLevelAsync();
         await using var owner = await stores.OpenAsync();
         await using var standby = stores.Start();
         await LevelBook.WriteAsync(owner);
@@ -21,7 +21,7 @@ public sealed class FinalizeTests
         await stores.FinalizeAsync(standby);
         await stores.UpgradedAsync(owner);
 
-        await Wait.UntilAsync(async () => await WritesAsync(stores, owner) is [2, 10], "the owner writes format 10");
+        await LevelBook.WriteAsync(owner);
         Assert.Equal(epochs, owner.Partitions.Select(partition => partition.Epoch));
         Assert.Equal(LevelTests.NewRecord, await stores.RecordAsync(BookKeys.Naming));
         Assert.Contains(stores.Log.Lines, line => line.Contains("Partition 1 has finished the upgrade step", StringComparison.Ordinal));
@@ -30,7 +30,7 @@ public sealed class FinalizeTests
     [Fact]
     public async Task Finalizing_is_refused_while_an_older_process_runs_and_changes_nothing()
     {
-        var stores = await LevelBook.AtOldLevelAsync();
+        var stores = await LevelBook.AtPreviousLevelAsync();
         await using var book = await stores.OpenAsync();
         var before = await stores.ReadAsync(BookKeys.Naming);
         stores.Others = () => [LevelBook.Older];
@@ -45,7 +45,7 @@ public sealed class FinalizeTests
     [Fact]
     public async Task Older_process_that_joins_during_a_finalization_stops_it_and_the_way_back_stays_open()
     {
-        var stores = await LevelBook.AtOldLevelAsync();
+        var stores = await LevelBook.AtPreviousLevelAsync();
         await using var book = await stores.OpenAsync();
         var written = new List<string>();
         stores.Updating = (_, value) =>
@@ -58,16 +58,16 @@ public sealed class FinalizeTests
         await Assert.ThrowsAsync<DaybookException>(() => stores.FinalizeAsync(book));
 
         lock (written)
-            Assert.Equal([RaisingRecord, LevelTests.OldRecord], written.Distinct());
-        Assert.Equal(LevelTests.OldRecord, await stores.RecordAsync(BookKeys.Naming));
+            Assert.Equal([RaisingRecord, LevelTests.PreviousRecord], written.Distinct());
+        Assert.Equal(LevelTests.PreviousRecord, await stores.RecordAsync(BookKeys.Naming));
     }
 
     [Theory]
     [InlineData(false, LevelTests.NewRecord)]
-    [InlineData(true, LevelTests.OldRecord)]
+    [InlineData(true, LevelTests.PreviousRecord)]
     public async Task Interrupted_finalization_is_completed_or_undone_by_the_next_process(bool olderRuns, string expected)
     {
-        var stores = await LevelBook.AtOldLevelAsync();
+        var stores = await LevelBook.AtPreviousLevelAsync();
         await stores.ReplaceAsync(BookKeys.Naming, RaisingRecord);
         stores.Others = () => olderRuns ? [LevelBook.Older] : [];
 
@@ -83,7 +83,7 @@ public sealed class FinalizeTests
     {
         for (var failing = 1; failing <= 8; failing++)
         {
-            var (stores, calls) = (await LevelBook.AtOldLevelAsync(), 0);
+            var (stores, calls) = (await LevelBook.AtPreviousLevelAsync(), 0);
             await using (var first = await stores.OpenAsync())
             {
                 await LevelBook.WriteAsync(first);
@@ -106,7 +106,7 @@ public sealed class FinalizeTests
     [Fact]
     public async Task Option_finalizes_once_no_older_process_has_run_for_its_time()
     {
-        var (stores, looks, olderRuns) = (await LevelBook.AtOldLevelAsync(), 0, false);
+        var (stores, looks, olderRuns) = (await LevelBook.AtPreviousLevelAsync(), 0, false);
         stores.Others = () =>
         {
             var others = Volatile.Read(ref olderRuns) ? [LevelBook.Older] : Array.Empty<Coordination.RunningProcess>();
@@ -121,7 +121,7 @@ public sealed class FinalizeTests
             await LookedAsync();
             stores.Time.Skip(TimeSpan.FromMinutes(minutes));
             await LookedAsync();
-            Assert.Equal(LevelTests.OldRecord, await stores.RecordAsync(BookKeys.Naming));
+            Assert.Equal(LevelTests.PreviousRecord, await stores.RecordAsync(BookKeys.Naming));
         }
         stores.Time.Skip(TimeSpan.FromMinutes(10));
 
@@ -137,7 +137,7 @@ public sealed class FinalizeTests
     [Fact]
     public async Task Coordinator_that_cannot_list_processes_is_finalized_only_on_request()
     {
-        var stores = await LevelBook.AtOldLevelAsync();
+        var stores = await LevelBook.AtPreviousLevelAsync();
         await using var book = await stores.Builder(TimeSpan.Zero, new InterruptedCoordinator(stores))
             .OpenAsync(time: stores.Time, logging: stores.Log);
         await Wait.UntilAsync(
@@ -147,11 +147,5 @@ public sealed class FinalizeTests
         await stores.FinalizeAsync(book);
 
         await stores.UpgradedAsync(book);
-    }
-
-    private static async Task<int[]> WritesAsync(LevelBook stores, Book book)
-    {
-        await LevelBook.WriteAsync(book);
-        return [.. await stores.FormatsAsync()];
     }
 }

@@ -11,7 +11,7 @@ namespace Daybook.Core.Tests.Upgrading;
 /// <summary>A book of two partitions that several processes share. A test decides which other processes its coordinator lists.</summary>
 internal sealed class LevelBook : ICoordinator, IProcessList
 {
-    public static readonly RunningProcess Older = RunningProcess.Parse("process 7 on old-host");
+    public static readonly RunningProcess Older = new("process 7 on old-host", BookLevels.V06);
 
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _records = new();
@@ -25,11 +25,11 @@ internal sealed class LevelBook : ICoordinator, IProcessList
     /// <summary>Is called with the key and the new value, before and after each update.</summary>
     public Action<string, string> Updating { get; set; } = (_, _) => { };
 
-    /// <summary>The book as 0.2.0 creates it.</summary>
-    public static async Task<LevelBook> AtOldLevelAsync()
+    /// <summary>The book as 0.6.0 creates it.</summary>
+    public static async Task<LevelBook> AtPreviousLevelAsync()
     {
         var stores = new LevelBook();
-        await stores.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
+        await stores.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new(BookLevels.V06)));
         return stores;
     }
 

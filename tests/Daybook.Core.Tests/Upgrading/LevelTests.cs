@@ -7,8 +7,7 @@ namespace Daybook.Core.Tests.Upgrading;
 /// <summary>What a book writes at each level, and who may open it. Books hold the records that these tests spell out.</summary>
 public sealed class LevelTests
 {
-    public const string OldRecord = """{"format":1,"naming":"Exact","mixed":false}""";
-    public const string PreviousRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.3.0"}""";
+    public const string PreviousRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.6.0"}""";
     public const string NewRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.7.0"}""";
 
     private const string FutureRecord = """{"format":2,"naming":"Exact","mixed":false,"level":"0.9.0"}""";
@@ -29,9 +28,9 @@ public sealed class LevelTests
     }
 
     [Fact]
-    public async Task Old_book_gets_nothing_that_the_previous_release_cannot_read()
+    public async Task Book_of_the_previous_level_gets_nothing_that_the_previous_release_cannot_read()
     {
-        var stores = await LevelBook.AtOldLevelAsync();
+        var stores = await LevelBook.AtPreviousLevelAsync();
         for (var start = 0; start < 2; start++)
         {
             await using var book = await stores.OpenAsync();
@@ -39,15 +38,15 @@ public sealed class LevelTests
             Assert.False((await book.Admin.GetUpgradeStatusAsync()).IsFinalized);
         }
 
-        Assert.Equal(OldRecord, await stores.RecordAsync(BookKeys.Naming));
-        Assert.StartsWith("""{"format":1,"epoch":""", await stores.RecordAsync("journals/1"), StringComparison.Ordinal);
-        Assert.Equal([2], await stores.FormatsAsync());
+        Assert.Equal(PreviousRecord, await stores.RecordAsync(BookKeys.Naming));
+        Assert.StartsWith("""{"format":7,"level":"0.6.0","epoch":""", await stores.RecordAsync("journals/1"), StringComparison.Ordinal);
+        Assert.Equal([10], await stores.FormatsAsync());
     }
 
     [Fact]
-    public async Task Book_that_stays_at_the_old_level_is_logged_at_its_start_and_as_a_warning_after_a_day()
+    public async Task Book_that_stays_at_the_previous_level_is_logged_at_its_start_and_as_a_warning_after_a_day()
     {
-        var stores = await LevelBook.AtOldLevelAsync();
+        var stores = await LevelBook.AtPreviousLevelAsync();
         await using var book = await stores.OpenAsync();
         await Wait.UntilAsync(() => Mentions("Information"), "the level is logged");
         Assert.False(Mentions("Warning"));
@@ -61,16 +60,16 @@ public sealed class LevelTests
             "the level is logged again");
 
         bool Mentions(string severity) => stores.Log.Lines.Any(line =>
-            line.StartsWith(severity, StringComparison.Ordinal) && line.Contains("at level 0.2.0", StringComparison.Ordinal)
+            line.StartsWith(severity, StringComparison.Ordinal) && line.Contains("at level 0.6.0", StringComparison.Ordinal)
             && line.Contains("daybook upgrade finalize", StringComparison.Ordinal));
     }
 
     [Theory]
     [InlineData(FutureRecord)]
-    [InlineData("""{"format":2,"naming":"Exact","mixed":false,"level":"0.3.0","raising":"0.9.0"}""")]
+    [InlineData("""{"format":2,"naming":"Exact","mixed":false,"level":"0.6.0","raising":"0.9.0"}""")]
     public async Task Book_of_a_later_level_is_refused_with_the_release_that_it_needs(string record)
     {
-        var stores = await LevelBook.AtOldLevelAsync();
+        var stores = await LevelBook.AtPreviousLevelAsync();
         await stores.ReplaceAsync(BookKeys.Naming, record);
 
         var refused = await Assert.ThrowsAsync<DaybookException>(() => stores.OpenAsync().AsTask());
@@ -99,7 +98,7 @@ public sealed class LevelTests
     [Fact]
     public async Task Book_that_has_lost_its_record_gets_the_level_of_its_journals()
     {
-        foreach (var (stores, record) in new[] { (new LevelBook(), NewRecord), (await LevelBook.AtOldLevelAsync(), OldRecord) })
+        foreach (var (stores, record) in new[] { (new LevelBook(), NewRecord), (await LevelBook.AtPreviousLevelAsync(), PreviousRecord) })
         {
             await (await stores.OpenAsync()).DisposeAsync();
             await stores.DeleteAsync(BookKeys.Naming, (await stores.ReadAsync(BookKeys.Naming))!.Version);

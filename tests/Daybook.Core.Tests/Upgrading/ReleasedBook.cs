@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
@@ -40,10 +41,10 @@ internal sealed class ReleasedBook(Func<DaybookBuilder, DaybookBuilder> model)
 
     private async Task WriteAsync(DaybookBuilder builder, BookNaming naming, Func<Book, Task> write)
     {
-        var record = await Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(naming, StoredLevel.Oldest));
+        await Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(naming, new(BookLevels.V06)));
         await using (var book = await builder.OpenAsync())
             await write(book);
-        await Records.DeleteAsync(BookKeys.Naming, record.Version);
+        await OldLevels.LowerAsync(Records, level: null);
     }
 
     private sealed class WithoutMetadata(ILedgerStore inner) : ForwardingLedgers(inner)

@@ -56,7 +56,7 @@ internal sealed class CountedLedgers(ILedgerStore inner, ReadCounter counter) : 
 }
 
 internal sealed class CountedRecords(ICoordinator inner, ReadCounter counter)
-    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, ILevelAwareCoordinator, IAsyncDisposable
+    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IAsyncDisposable
 {
     public ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken) =>
         inner.ReadAsync(counter.NoteKey(key), cancellationToken);
@@ -87,8 +87,6 @@ internal sealed class CountedRecords(ICoordinator inner, ReadCounter counter)
 
     public ValueTask<string> LocateAsync(CancellationToken cancellationToken) =>
         ((ILocatedCoordinator)inner).LocateAsync(cancellationToken);
-
-    public void Follow(string key, Func<CoordinationRecord, Version> levelOf) => ((ILevelAwareCoordinator)inner).Follow(key, levelOf);
 
     public ValueTask DisposeAsync() => ((IAsyncDisposable)inner).DisposeAsync();
 }

@@ -18,7 +18,7 @@ public sealed class AppendedRecordsTests
     [Fact]
     public async Task Each_write_adds_only_its_own_bytes_and_all_survive_a_crash()
     {
-        var coordinator = await OpenLargeAsync(_files, BookLevels.V03);
+        var coordinator = await OpenLargeAsync(_files);
         for (var i = 0; i < 300; i++)
         {
             var before = Read();
@@ -39,7 +39,7 @@ public sealed class AppendedRecordsTests
     [Fact]
     public async Task File_does_not_grow_without_bound_and_is_whole_after_closing()
     {
-        var coordinator = await OpenLargeAsync(_files, BookLevels.V03);
+        var coordinator = await OpenLargeAsync(_files);
         var record = await coordinator.CreateAsync("changing", new byte[1000]);
         for (var i = 0; i < 300; i++)
             record = await coordinator.UpdateAsync(record.Key, record.Value, record.Version);
@@ -51,20 +51,10 @@ public sealed class AppendedRecordsTests
         Assert.Equal(record.Version, CoordinationFile.TryRead(Read())!.Records[record.Key].Version);
     }
 
-    [Fact]
-    public async Task Book_at_the_previous_level_keeps_the_format_of_that_release()
-    {
-        await using var coordinator = await OpenLargeAsync(_files, BookLevels.V02);
-        await coordinator.CreateAsync("a", new byte[1]);
-
-        Assert.False(CoordinationFile.IsAppendable(Read()));
-        Assert.StartsWith("daybook-coordination 1 ", Format(), StringComparison.Ordinal);
-    }
-
     [Theory, InlineData(FileOperation.Write), InlineData(FileOperation.Sync)]
     public async Task C2_failed_append_is_in_doubt_and_later_writes_are_kept(FileOperation operation)
     {
-        var coordinator = await OpenLargeAsync(_files, BookLevels.V03);
+        var coordinator = await OpenLargeAsync(_files);
         _files.Faults.FailNext(operation);
         await Assert.ThrowsAsync<InDoubtException>(() => coordinator.CreateAsync("a", new byte[5000]).AsTask());
         var exists = await coordinator.ReadAsync("a") is not null;
@@ -104,12 +94,10 @@ public sealed class AppendedRecordsTests
     }
 
     /// <summary>Opens a coordinator whose records take 40,000 bytes.</summary>
-    internal static async Task<LocalCoordinator> OpenLargeAsync(SimulatedFileSystem files, Version level)
+    internal static async Task<LocalCoordinator> OpenLargeAsync(SimulatedFileSystem files)
     {
         var coordinator = await LocalCoordinator.OpenAsync(Folder, files);
-        ((ILevelAwareCoordinator)coordinator).Follow("level", _ => level);
-        foreach (var (key, size) in ((string, int)[])[("level", 0), ("large", 40_000)])
-            _ = await coordinator.ReadAsync(key) ?? await coordinator.CreateAsync(key, new byte[size]);
+        _ = await coordinator.ReadAsync("large") ?? await coordinator.CreateAsync("large", new byte[40_000]);
         return coordinator;
     }
 

@@ -80,7 +80,7 @@ public sealed class LocalCoordinatorCrashTests
             try
             {
                 var coordinator = await (appends
-                    ? AppendedRecordsTests.OpenLargeAsync(files, BookLevels.V03) : LocalCoordinator.OpenAsync(Folder, files));
+                    ? AppendedRecordsTests.OpenLargeAsync(files) : LocalCoordinator.OpenAsync(Folder, files));
                 var record = await coordinator.ReadAsync("counter");
                 if ((record is null ? 0 : BitConverter.ToInt64(record.Value.Span)) < value)
                     return false;

@@ -21,7 +21,7 @@ public sealed class JsonbPatchTests(SharedPostgres postgres)
     [SkippableFact(typeof(MissingToolException))]
     public async Task Patch_keeps_its_format_and_is_stored_only_when_needed()
     {
-        var (database, read) = await StoreAsync(null, Unordered(["ok", "a\0"]), new Scores(new() { ["al"] = 2, ["zoe"] = 1 }, []));
+        var (database, read) = await StoreAsync(Unordered(["ok", "a\0"]), new Scores(new() { ["al"] = 2, ["zoe"] = 1 }, []));
 
         Assert.Equal(Golden + """ {"Lines": [], "Points": {"al": 2, "zoe": 1}}""", await Sql.QueryAsync(database, Select));
         Assert.Equal(["zoe", "al"], read.Points.Keys);
@@ -29,47 +29,23 @@ public sealed class JsonbPatchTests(SharedPostgres postgres)
     }
 
     [SkippableFact(typeof(MissingToolException))]
-    public async Task No_patch_is_stored_while_the_previous_release_may_run()
-    {
-        var (database, _) = await StoreAsync(new Version(0, 2, 0), Unordered([]));
-
-        Assert.Equal("""{"Lines": [], "Points": {"al": 2, "zoe": 1}}""", await Sql.QueryAsync(database, Select));
-    }
-
-    [SkippableTheory(typeof(MissingToolException))]
-    [InlineData(2)]
-    [InlineData(3)]
-    public async Task Extension_data_is_never_taken_for_a_patch(int level)
+    public async Task Extension_data_is_never_taken_for_a_patch()
     {
         var scores = Unordered(["mine"]) with { More = new() { ["daybook:patch"] = JsonElement.Parse("\"{}\"") } };
 
-        var (_, read) = await StoreAsync(new Version(0, level, 0), scores);
+        var (_, read) = await StoreAsync(scores);
 
         Assert.Equal(["mine"], read.Lines);
         Assert.Equal("{}", read.More!["daybook:patch"].GetString());
     }
 
-    [SkippableFact(typeof(MissingToolException))]
-    public async Task Book_tells_its_sink_its_level()
-    {
-        var sink = new PostgresProjections(new() { ConnectionString = await postgres.DatabaseAsync() });
-        sink.Database.Level = () => new Version(0, 0);
-
-        await using var book = await new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(sink))
-            .AddProjection<Board, Scores>().OpenAsync();
-
-        await Daybook.Servers.Wait.UntilAsync(() => sink.Database.Level() == new Version(0, 6, 0), "the sink knows the level");
-    }
-
     private static Scores Unordered(string[] lines) => new(new() { ["zoe"] = 1, ["al"] = 2 }, lines);
 
-    private async Task<(string Database, Scores First)> StoreAsync(Version? level, params Scores[] scores)
+    private async Task<(string Database, Scores First)> StoreAsync(params Scores[] scores)
     {
         var database = await postgres.DatabaseAsync();
         await using var sinks = new Sinks();
         var sink = sinks.Open(database);
-        if (level is not null)
-            sink.Database.Level = () => level;
         var writer = sink.Writer(new Board());
         await writer.StartAsync(default, new Epoch(1));
         await writer.ApplyAsync(Batches.Of(0, [.. scores]));

@@ -11,15 +11,14 @@ namespace Daybook.Postgres.Tests.Documents;
 public sealed class PoisonTests(SharedPostgres postgres)
 {
     [SkippableFact(typeof(MissingToolException))]
-    public async Task J8_documents_that_json_or_jsonb_cannot_hold_are_poison_at_the_event_that_made_them()
+    public async Task J8_documents_that_json_cannot_hold_are_poison_at_the_event_that_made_them()
     {
         await using var sinks = new Sinks();
         var sink = sinks.Open(await postgres.DatabaseAsync());
         var writer = sink.Writer(new Notes());
         await writer.StartAsync(default, new Epoch(1));
-        sink.Database.Level = () => new Version(0, 2, 0); // a later level stores U+0000
 
-        foreach (var (bad, why) in new (Note, string)[] { (new Text("a\0b"), "jsonb"), (new Number(double.NaN), "infinity") })
+        foreach (var (bad, why) in new (Note, string)[] { (new Number(double.NaN), "infinity") })
         {
             var poison = await Assert.ThrowsAsync<PoisonEventException>(
                 () => writer.ApplyAsync(Batches.Of(0, new Text("fine"), bad, new Text("fine too"))).AsTask());

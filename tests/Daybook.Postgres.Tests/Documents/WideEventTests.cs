@@ -23,15 +23,11 @@ public sealed class WideEventTests(SharedPostgres postgres)
         var code = new Pages();
         var (writer, model) = (sink.Writer(code), sink.ReadModel(code));
         await writer.StartAsync(default, new Epoch(1));
-        (sink as PostgresProjections)?.Database.Level = () => new Version(0, 2, 0); // a later level stores U+0000
         await writer.ApplyAsync(Batches.Of(0, new Edit(0, "a"), new Edit(Count - 1, "b"), new Edit(0, "c")));
 
-        foreach (var bad in (string[])(inSqlite ? ["throw"] : ["throw", "\0"]))
-        {
-            var poison = await Assert.ThrowsAsync<PoisonEventException>(
-                () => writer.ApplyAsync(Batches.Of(3, new Edit(0, "x"), new Edit(Count - 1, bad))).AsTask());
-            Assert.Equal(new JournalOffset(4), poison.Recorded.Position.Offset);
-        }
+        var poison = await Assert.ThrowsAsync<PoisonEventException>(
+            () => writer.ApplyAsync(Batches.Of(3, new Edit(0, "x"), new Edit(Count - 1, "throw"))).AsTask());
+        Assert.Equal(new JournalOffset(4), poison.Recorded.Position.Offset);
         Assert.Equal(new Page("abc"), await model.GetAsync($"{Count - 1}"));
 
         await writer.ApplyAsync(Batches.Of(3, new Edit(0, "count"), new Edit(500, null)));

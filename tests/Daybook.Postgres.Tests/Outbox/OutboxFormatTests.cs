@@ -102,19 +102,6 @@ public sealed class OutboxFormatTests
         Assert.Single(LetterCopies.Restore([record!], [0, 0], time: null, dropped: null));
     }
 
-    [Fact]
-    public async Task Nothing_is_written_or_relayed_until_the_upgrade_is_finalized()
-    {
-        var coordinator = new MemoryCoordinator();
-        await coordinator.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        await using var club = new ClubHost();
-        await club.StartAsync(book: book => book.AddHandlers(typeof(DiaryHandlers)).UseMemory().UseCoordinator(_ => new(coordinator)));
-
-        Assert.Matches("upgrade finalize", (await Assert.ThrowsAsync<DaybookException>(() => club.QueueAsync(new Jot("a", "a")))).Message);
-        await club.BlockedAsync("upgrade finalize");
-        Assert.Empty(await club.RowsAsync());
-    }
-
     private static string BytesOf(RpcRequest request)
     {
         using var encoder = new RecordEncoder();

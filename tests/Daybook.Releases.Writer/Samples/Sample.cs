@@ -62,6 +62,8 @@ internal abstract class Sample(string folder) : IServiceProvider
         return book;
     }
 
+    public Book Start(Func<DaybookBuilder, DaybookBuilder> with) => with(Builder()).Start(this);
+
     /// <summary>Everything that the application can read, as lines of text.</summary>
     public async Task<string[]> DescribeAsync(Book book)
     {

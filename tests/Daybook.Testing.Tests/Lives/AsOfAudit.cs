@@ -15,8 +15,6 @@ internal sealed class AsOfAudit(Life life)
 
     private static readonly string[] s_categories = ["account", "sensor", "alarm"];
 
-    /// <summary>Below level 0.3.0 a book does not keep the times of the events that it deletes.</summary>
-    private readonly bool _keepsTimes = life.Expected.HasIndex;
     private readonly Dictionary<int, List<(string Stream, DateTimeOffset Time)>> _answeredIn = [];
 
     /// <summary>The time that the book is asked for. A seeded fault replaces it.</summary>
@@ -26,8 +24,8 @@ internal sealed class AsOfAudit(Life life)
     {
         var (random, now) = (new Random(life.Begun), life.Deployment.Calendar.GetUtcNow());
         var left = History.EventsIn(kept).CountBy(each => each.Stream.Value).ToDictionary();
-        var streams = await KnownAsync(left, now);
-        var earlier = life.Current?.Operation == Operation.Repartition && _keepsTimes ? _answeredIn[life.Begun - 1] : [];
+        var streams = await KnownAsync();
+        var earlier = life.Current?.Operation == Operation.Repartition ? _answeredIn[life.Begun - 1] : [];
         var reads = streams.Keys.OrderBy(stream => (left.GetValueOrDefault(stream) == streams[stream].Count, random.Next()))
             .Take(StreamsInStep).SelectMany(stream => TimesFor(streams[stream], now, random).Select(time => (Stream: stream, Time: time)));
         var answered = _answeredIn[life.Begun] = [];
@@ -73,7 +71,7 @@ internal sealed class AsOfAudit(Life life)
 
     /// <summary>The streams of which every event was seen. A step may write events and delete them. A book that has not kept
     /// the times of deleted events takes them to be in order.</summary>
-    private async Task<Dictionary<string, List<SeenEvent>>> KnownAsync(Dictionary<string, int> left, DateTimeOffset now)
+    private async Task<Dictionary<string, List<SeenEvent>>> KnownAsync()
     {
         var known = new Dictionary<string, List<SeenEvent>>();
         foreach (var category in s_categories)
@@ -81,9 +79,7 @@ internal sealed class AsOfAudit(Life life)
             await foreach (var listed in life.Deployment.Book.Streams.StreamsAsync(category))
             {
                 var seen = life.Expected.History.Streams.GetValueOrDefault(listed.Stream.Value)?.Values.ToList() ?? [];
-                var times = seen.Select(each => each.Time).Append(now).ToList();
-                if (seen.Count == listed.Version.Value
-                    && (_keepsTimes || left.GetValueOrDefault(listed.Stream.Value) == seen.Count || times.SequenceEqual(times.Order())))
+                if (seen.Count == listed.Version.Value)
                     known[listed.Stream.Value] = seen;
             }
         }

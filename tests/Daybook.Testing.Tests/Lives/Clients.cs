@@ -103,7 +103,7 @@ internal sealed class Clients(Life life)
     private ValueTask<Outcome> SendOnceAsync(Book book, SentCommand sent) =>
         sent.Command is ScopedCommand command ? SendInScope(book, command)
         : sent.Command is IdReuse reuse ? reuse.SendAsync(book)
-        : sent.Command is Shoot && Deployment.Outbox is not null && book.Level.Value >= BookLevels.V04 ? QueueAsync(book, sent)
+        : sent.Command is Shoot && Deployment.Outbox is not null ? QueueAsync(book, sent)
         : book.SendAsync(sent.Command, sent.Id);
 
     /// <summary>Each attempt writes another row, like an application that repeats its transaction.</summary>

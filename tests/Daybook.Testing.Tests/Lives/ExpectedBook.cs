@@ -16,9 +16,6 @@ internal sealed record ExpectedBook
 
     public required Version Level { get; set; }
 
-    /// <summary>Whether the level allows groups, removals and the stream index.</summary>
-    public bool HasIndex => Level >= Coordination.BookLevels.V03;
-
     /// <summary>How often a re-partitioning has changed what key prefixes mean. Their followers then take new names.</summary>
     public int PrefixChanges { get; set; }
 
@@ -29,9 +26,6 @@ internal sealed record ExpectedBook
     public ImmutableList<Moment> Moments { get; set; } = [];
 
     public History History { get; set; } = History.Empty;
-
-    /// <summary>Whether the book was repartitioned below level 0.5.0. That copy, and later ones, can reorder concurrent events.</summary>
-    public bool WasCopiedWithoutOrder { get; set; }
 
     /// <summary>The cards that were redacted, each with its replacement. A restore to an earlier time does not bring them back.</summary>
     public ImmutableDictionary<string, string> Redacted { get; set; } = [];

@@ -16,9 +16,6 @@ internal sealed class OrderCheck(SimulatedCluster cluster, bool isSpread)
     /// <summary>Happens three times while the clients send.</summary>
     public Action? Disturbance { get; init; }
 
-    /// <summary>False for a book that begins below level 0.6.0, where a reaction gets its events by record.</summary>
-    public bool ReactsByCommand { get; init; } = true;
-
     public static DaybookBuilder NewBook() => new DaybookBuilder().AddHandlers(typeof(Bells)).AddReaction<Listener>()
         .AddOrderedOutlet("belfry", new Belfry(), start: ReactionStart.Beginning)
         .AddProjection<ChainProjection, Chain>().AddProjection<WatermarkProjection, Watermarks>();
@@ -39,7 +36,7 @@ internal sealed class OrderCheck(SimulatedCluster cluster, bool isSpread)
 
         Expect(await ShownAsync().ConfigureAwait(false) == (Chain.Of(commands), Chain.Of(records)), "a projection differs from a read");
         Expect(_followed.Select(each => each.Deserialize()).SequenceEqual(records), "a subscriber differs from a read");
-        Expect(!ReactsByCommand || heard.Distinct().SequenceEqual(commands), "a reaction differs from a read");
+        Expect(heard.Distinct().SequenceEqual(commands), "a reaction differs from a read");
         Expect(published.Distinct().SequenceEqual(records), "an outlet differs from a read");
         CheckHistory(commands);
     }

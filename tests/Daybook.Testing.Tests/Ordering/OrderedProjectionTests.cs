@@ -63,27 +63,6 @@ public sealed class OrderedProjectionTests : IDisposable
     }
 
     [Fact]
-    public async Task History_from_before_the_upgrade_comes_first_and_by_time()
-    {
-        await _records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(BookLevels.V04)));
-        await using (var old = await OpenAsync<ChainProjection>())
-        {
-            await SendAsync(old, clients: 1);
-            Assert.All(await old.Streams.ReadAllAsync().ToListAsync(), each => Assert.False(each.Recorded.Sequence.IsStored));
-            await Task.WhenAll(SendAsync(old, clients: 1), old.Admin.FinalizeUpgradeAsync().AsTask());
-            await SendAsync(old, clients: 1);
-            Assert.All(StatusOf(old), status => Assert.Equal(ProjectionOrder.ByPartition, status.Order));
-        }
-
-        await using var book = await OpenAsync<NextChainProjection>();
-
-        var read = await Bells.ByCommandAsync(book);
-        Assert.Equal(Enumerable.Range(1, _number), read.Select(each => each.Command).Distinct());
-        Assert.Equal(Chain.Of(read), await ShownAsync(book));
-        Assert.Equal(Chain.Of(await Bells.ByRecordAsync(book))!.Count, read.Count);
-    }
-
-    [Fact]
     public async Task Sole_owner_writes_nothing_for_the_order()
     {
         await using var book = await OpenAsync<ChainProjection>();

@@ -91,29 +91,6 @@ public sealed class OrderedReactionTests : IDisposable
         Assert.Equal(all, _hearing.Rings.Distinct());
     }
 
-    [Fact]
-    public async Task Progress_keeps_its_earlier_form_until_the_upgrade_is_finalized()
-    {
-        await _records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(BookLevels.V05)));
-        var old = await RecordOvertakingAsync();
-        await using var book = await OpenAsync<OrderedEar>();
-        var parked = await ParkedAsync(book);
-        Assert.Equal(ProjectionOrder.ByRecord, parked.Order);
-        Assert.Equal((await Bells.ByRecordAsync(book)).TakeWhile(each => each != _hearing.FailsAt), _hearing.Rings);
-        Assert.Empty(await AheadAsync());
-
-        await book.Admin.FinalizeUpgradeAsync();
-        _hearing.FailsAt = null;
-        book.Projections.Retry(parked.Projection.Name, parked.Partition);
-        await book.WaitUntilSettledAsync();
-        await Peals.SendAsync(book, round: 1000);
-        await book.WaitUntilSettledAsync();
-
-        Assert.Empty(old.Except(_hearing.Rings));
-        Assert.Equal((await Bells.ByCommandAsync(book)).Skip(old.Count), _hearing.Rings.Skip(old.Count));
-        AssertStreamsAreInOrder();
-    }
-
     [Theory, InlineData(8, 16, 3), InlineData(1, 5, 1)]
     public async Task Every_view_of_a_repartitioned_book_has_the_emitted_order(params int[] counts)
     {

@@ -66,7 +66,7 @@ public sealed class SeparatedFolderTests : IDisposable
         await SeparateAsync();
 
         await using var copy = await RecordsAsync("staging");
-        Assert.Equal("""{"format":2,"naming":"Exact","mixed":false,"level":"0.3.0"}""", await TextOfAsync(copy, "book/naming"));
+        Assert.Equal("""{"format":2,"naming":"Exact","mixed":false,"level":"0.6.0"}""", await TextOfAsync(copy, "book/naming"));
         Assert.Equal("""{"format":1}""", await TextOfAsync(copy, "side-effects-off"));
         Assert.Empty(await copy.ListAsync("replicas"));
         Assert.Null(await copy.ReadAsync(BookKeys.Assignment));

@@ -139,19 +139,6 @@ public sealed class ChangedPlacementTests : IDisposable
         Assert.Equal("DAYBOOKB\u0003\0\0\0"u8.ToArray(), (await File.ReadAllBytesAsync(manifest))[..12]); // 0.2.0 reads up to version 2
     }
 
-    [Fact]
-    public async Task Book_that_an_earlier_release_may_open_gets_no_rule()
-    {
-        var records = new MemoryCoordinator();
-        await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
-        await using var book = await new DaybookBuilder().UseMemory().UseCoordinator(_ => new(records)).OpenAsync();
-
-        var error = await Assert.ThrowsAsync<DaybookException>(
-            async () => await book.RepartitionAsync(new DaybookBuilder().UseMemory().UsePlacement(s_byTenant), 8));
-
-        Assert.Contains("daybook upgrade finalize", error.Message, StringComparison.Ordinal);
-    }
-
     private static async Task FillAsync(Book book, string jar) =>
         Assert.IsType<Outcome.Accepted>(await book.ForTenant("north").SendAsync(new Fill(jar, 1), new CommandId(Guid.NewGuid())));
 }

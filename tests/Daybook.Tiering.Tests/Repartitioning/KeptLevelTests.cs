@@ -13,7 +13,7 @@ public sealed class KeptLevelTests
         foreach (var isFinalized in (bool[])[false, true])
         {
             var (records, target, under) = (new MemoryCoordinator(), Stores(new()), new MemoryUnderStore());
-            await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
+            await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new(new Version("0.6.0"))));
             await using (var book = await Stores(records)().OpenAsync())
             {
                 EventData[] events = [new("noted", default)];
@@ -41,14 +41,14 @@ public sealed class KeptLevelTests
         var (records, restored, under) = (new MemoryCoordinator(), new MemoryCoordinator(), new MemoryUnderStore());
         await using (var book = await Stores(records)().OpenAsync()) // at the newest level, so that it does not complete the finalization
         {
-            var marked = NamingRecord.ToBytes(BookNaming.Exact, new(new Version("0.2.0"), Raising: new Version("0.3.0")));
+            var marked = NamingRecord.ToBytes(BookNaming.Exact, new(new Version("0.6.0"), Raising: new Version("0.7.0")));
             await records.UpdateAsync(BookKeys.Naming, marked, (await records.ReadAsync(BookKeys.Naming))!.Version);
             await book.BackUpAsync(under);
         }
 
         await Stores(restored)().RestoreAsync(under);
 
-        Assert.Equal(StoredLevel.Oldest, await StoredLevel.ReadAsync(restored, default));
+        Assert.Equal(new StoredLevel(new Version("0.6.0")), await StoredLevel.ReadAsync(restored, default));
     }
 
     private static Func<DaybookBuilder> Stores(MemoryCoordinator records)

@@ -240,6 +240,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     {
         ArgumentNullException.ThrowIfNull(open);
         Ledgers = open;
+        Setup.OpenUnmigrated = null;
         return this;
     }
 
@@ -249,6 +250,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     {
         ArgumentNullException.ThrowIfNull(open);
         Coordinator = open;
+        Setup.OpenUnmigrated = null;
         return this;
     }
 
@@ -361,6 +363,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         {
             Ledgers = Chosen(Ledgers, "ledgers"),
             Coordinator = Chosen(Coordinator, "coordinator"),
+            OpenUnmigrated = Setup.OpenUnmigrated,
             Tiers = Setup.Tiers,
             KeyNaming = _keyNaming,
             AllowsMissingKeys = AllowsMissingKeys,
@@ -373,6 +376,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Logging = logging ?? NullLoggerFactory.Instance,
             Seams = seams,
             Agree = Setup.Extension is null ? null : Setup.Extension.AgreeAsync,
+            CheckAgreed = Setup.Extension is null ? null : Setup.Extension.CheckAgreedAsync,
         };
         foreach (var feature in seams.Features)
             feature.Prepare(this, plan);

@@ -41,6 +41,10 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>The key store that comes with the chosen server; null if there is none, or the application has chosen its own.</summary>
     public ISubjectKeyStore? ServerKeys => SubjectKeys is { IsDefault: true, Store: { IsShared: true } store } ? store : null;
 
+    /// <summary>Opens the chosen stores read-only if their book must migrate, and otherwise returns null. Only stores that change when
+    /// they are opened for writing set it.</summary>
+    public Func<CancellationToken, ValueTask<StoredBook?>>? OpenUnmigrated { get; set; }
+
     /// <summary>The parts that come from the container.</summary>
     public DeferredServices Deferred { get; private set; } = new();
 

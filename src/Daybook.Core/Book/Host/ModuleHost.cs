@@ -59,6 +59,9 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
     /// <inheritdoc/>
     public abstract ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken);
 
+    /// <inheritdoc/>
+    public virtual ValueTask CheckAgreedAsync(StoredBook storage, CancellationToken cancellationToken) => default;
+
     /// <inheritdoc cref="BookClient.AgreeAsync"/>
     public Task AgreeEverywhereAsync(bool considers, CancellationToken cancellationToken) =>
         Book.Client.AgreeAsync(considers, cancellationToken);
@@ -81,7 +84,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
         if (next == _modules)
             return;
         var (added, replaced) = (next.Except(_modules).ToArray(), _modules.Except(next).ToArray());
-        var model = await PrepareAsync(next, added, recordsShapes: true, cancellationToken).ConfigureAwait(false);
+        var model = await PrepareAsync(next, added, recordsShapes: true, storage: null, cancellationToken).ConfigureAwait(false);
         Use(next, model);
         Book.Adopt(model);
         foreach (var module in replaced)
@@ -94,14 +97,17 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
     }
 
     /// <summary>Checks that <see cref="ChangeAsync"/> would succeed, and discards the modules that it would add.</summary>
-    /// <inheritdoc cref="ChangeAsync"/>
+    /// <param name="change">Returns the next modules.</param>
+    /// <param name="storage">The store of the book, which may still be opening.</param>
+    /// <param name="cancellationToken">Stops waiting for other changes.</param>
+    /// <inheritdoc cref="ChangeAsync" path="/exception"/>
     public async ValueTask CheckAsync(
-        Func<IReadOnlyList<TModule>, ValueTask<IReadOnlyList<TModule>>> change, CancellationToken cancellationToken)
+        Func<IReadOnlyList<TModule>, ValueTask<IReadOnlyList<TModule>>> change, StoredBook storage, CancellationToken cancellationToken)
     {
         using var turn = await (_changing ?? throw NotOpen()).EnterAsync(cancellationToken).ConfigureAwait(false);
         var next = await change(_modules).ConfigureAwait(false);
         var added = next.Except(_modules).ToArray();
-        await PrepareAsync(next, added, recordsShapes: false, cancellationToken).ConfigureAwait(false);
+        await PrepareAsync(next, added, recordsShapes: false, storage, cancellationToken).ConfigureAwait(false);
         await DiscardAsync(added).ConfigureAwait(false);
     }
 
@@ -153,7 +159,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
 
     /// <summary>Does everything that can fail.</summary>
     private async ValueTask<BookModel> PrepareAsync(
-        IReadOnlyList<TModule> next, TModule[] added, bool recordsShapes, CancellationToken cancellationToken)
+        IReadOnlyList<TModule> next, TModule[] added, bool recordsShapes, StoredBook? storage, CancellationToken cancellationToken)
     {
         try
         {
@@ -165,10 +171,11 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
                 _composer.Prepare(module, Book, model);
                 await module.CheckAsync(cancellationToken).ConfigureAwait(false);
             }
-            await Book.Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
-            if (Book.Storage.Value is { } storage) // otherwise the model is checked when the store opens
+            if (storage is null)
+                await Book.Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
+            if ((storage ?? Book.Storage.Value) is { } stored) // otherwise the model is checked when the store opens
             {
-                var admission = new BookAdmission(storage, Book.Engine.Plan);
+                var admission = new BookAdmission(stored, Book.Engine.Plan);
                 await admission.AdmitPluginsAsync(model, recordsShapes, cancellationToken).ConfigureAwait(false);
             }
             return model;

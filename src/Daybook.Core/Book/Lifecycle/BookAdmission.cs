@@ -51,6 +51,13 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         if (storage.FoundLevel < BookLevels.V06)
             await RecordBeforeRaiseAsync(cancellationToken).ConfigureAwait(false);
         var book = await storage.EstablishAsync(plan.KeyNaming, random, cancellationToken).ConfigureAwait(false);
+        if (book.Level < BookLevels.V06)
+        {
+            book = await book.MigrateAsync(plan.Scheduler, plan.Time, cancellationToken).ConfigureAwait(false);
+            Logger.Migrated(storage.Level, book.Level);
+        }
+        if (storage.FoundLevel < BookLevels.V06)
+            await BookMigration.CompleteAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         await RecordModelAsync(book, cancellationToken).ConfigureAwait(false);
         if (SendsCommands && !_checked.Model.Shapes.IsTrial)
             await new NewReactions(book, plan.Time).RecordAsync(plan.ReadModels.Reactions, cancellationToken).ConfigureAwait(false);
@@ -59,7 +66,6 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         plan.Models.Members = new MemberGuard(new FollowedShapes(book.Coordinator, plan.Scheduler).ReadAsync)
         {
             Address = plan.Seams.Network?.ListensAt,
-            RecordsAllSentTypes = book.Level >= BookLevels.V06,
         };
         return book;
     }

@@ -22,23 +22,22 @@ internal sealed class BookEngine
     private readonly ProjectionLeads _leads;
 
     /// <param name="plan">What the book is started with.</param>
-    /// <param name="open">One attempt to open its stores.</param>
-    public BookEngine(BookPlan plan, Func<CancellationToken, ValueTask<StoredBook>> open)
+    public BookEngine(BookPlan plan)
     {
         var (options, scheduler, time) = (plan.Options, plan.Scheduler, plan.Time);
         (Plan, _readiness, _codec) = (plan, new BookReadiness(scheduler), new MessageCodec(plan.Models, BookId));
         Parts.Own(plan.Jobs);
+        var stores = new StoreOpening(plan, RequireConsumersAsync);
         Storage = Parts.Own(
-            new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
+            new Opening<StoredBook>("store of the book", stores.OpenAsync, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
         _agreement = new BookAgreement(plan.Agree, Storage);
         Level = new CurrentLevel(Storage, scheduler);
-        _leads = new ProjectionLeads(Storage, Level, options.Partitions, plan.IsSpread, scheduler);
+        _leads = new ProjectionLeads(Storage, options.Partitions, plan.IsSpread, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
         Ids = new IdChecks(plan, Storage, Level);
         Progress = Parts.Own(new BookProgress(Storage, plan.Jobs, plan.Logger)
         {
             Import = Upgrade.ReactionStartingAsync,
-            Level = Level,
             Recovery = plan.Features.Services.Find<ICutRecovery>,
         });
         var readModels = Parts.Own(new ReadModels(ReadModelsOfBook(), _readiness, _closing, time, plan.Logging));
@@ -150,7 +149,6 @@ internal sealed class BookEngine
     {
         Ownership = Parts.Own(NewOwnership()),
         Readiness = _readiness,
-        IsSequenced = () => Level.Value >= BookLevels.V05,
         Stop = () => Storage.Value?.Stop ?? (Storage.Why is { } why && BookStop.AwaitsOperator(why) ? why : null),
         Closing = _closing,
         Models = Plan.Models,
@@ -204,7 +202,7 @@ internal sealed class BookEngine
 
     private LocalDeadLetters NewDeadLetters() => new(
         new LetterContext(
-            Storage, Level, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Jobs, Plan.Time,
+            Storage, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Jobs, Plan.Time,
             Plan.Logging.CreateLogger<ProjectionHost>()),
         name => !Progress.Switch.IsOff && Services.Features.OfType<ILetterSource>().FirstOrDefault(each => each.Name == name) is { } source
             ? source
@@ -250,6 +248,13 @@ internal sealed class BookEngine
             Serving = new ServingWatch(this, Network is null ? null : _agreement),
             Leads = () => BuildLeads.Of(Projections),
         };
+    }
+
+    private async Task RequireConsumersAsync(CancellationToken cancellationToken)
+    {
+        await Projections.CheckedAsync(_readiness, cancellationToken).ConfigureAwait(false);
+        if ((_readiness.Refusal ?? Projections.Models.Opening.Why) is { } why)
+            throw why;
     }
 
     private async Task<ICoordinator> CoordinatorAsync(CancellationToken cancellationToken)

@@ -17,6 +17,9 @@ internal sealed record BookPlan
 
     public required Func<CancellationToken, ValueTask<ICoordinator>> Coordinator { get; init; }
 
+    /// <inheritdoc cref="BookSetup.OpenUnmigrated"/>
+    public Func<CancellationToken, ValueTask<StoredBook?>>? OpenUnmigrated { get; init; }
+
     public TierFactory? Tiers { get; init; }
 
     /// <summary>The naming that the application has chosen; null to leave it to the book.</summary>
@@ -42,6 +45,9 @@ internal sealed record BookPlan
 
     /// <summary>Has this process serve what the processes of the book have agreed on; null when there is nothing to agree on.</summary>
     public Func<StoredBook, bool, CancellationToken, ValueTask>? Agree { get; init; }
+
+    /// <inheritdoc cref="IBookExtension.CheckAgreedAsync"/>
+    public Func<StoredBook, CancellationToken, ValueTask>? CheckAgreed { get; init; }
 
     public PartitionMap Map => field ??= PartitionMap.For(Options);
 

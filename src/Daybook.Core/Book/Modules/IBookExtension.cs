@@ -25,6 +25,10 @@ internal interface IBookExtension : IAsyncDisposable
     /// <exception cref="DaybookException">It cannot; the message has the reason. Then it must own no partition.</exception>
     ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken);
 
+    /// <summary>Fails if this process could not serve what the processes of a book have agreed on. It writes nothing, and is called while
+    /// the store is still being opened.</summary>
+    ValueTask CheckAgreedAsync(StoredBook storage, CancellationToken cancellationToken);
+
     /// <summary>Receives the book before it is started.</summary>
     void Attach(Book book);
 }

@@ -190,11 +190,12 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Waits for the first attempt to open each sink, which checks the consumers of the program and of its first
     /// plugins.</summary>
     /// <param name="readiness">Learns of a consumer that can never run.</param>
-    public async Task CheckedAsync(BookReadiness readiness)
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task CheckedAsync(BookReadiness readiness, CancellationToken cancellationToken = default)
     {
         foreach (var models in _sets.Select(set => set.Models))
         {
-            await models.Opening.TriedAsync().ConfigureAwait(false);
+            await models.Opening.TriedAsync(cancellationToken).ConfigureAwait(false);
             if (models.Refusal is { } refusal)
                 readiness.NoteRefusal(refusal);
         }

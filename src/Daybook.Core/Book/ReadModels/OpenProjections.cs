@@ -69,7 +69,6 @@ internal sealed record OpenProjections(
     {
         var book = progress.Storage.Id;
         Sink.Bind(book);
-        (Sink as ILevelAwareSink)?.Follow(() => progress.Level.Value);
         Host.Context.Book = progress;
         Host.Context.Claims!.IsBookLocal = progress.Storage.Ledgers.ListsLocally;
         foreach (var reaction in Reactions)

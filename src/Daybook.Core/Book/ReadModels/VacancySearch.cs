@@ -50,7 +50,7 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
     /// without a runner learns of the order and the lead here.</summary>
     private async ValueTask LearnOrderAsync(string name, VersionSurvey survey, List<PartitionId> away, CancellationToken cancellationToken)
     {
-        if (opened.Host.OrderOf(name) is not { } order || !context.Source.IsSequenced)
+        if (opened.Host.OrderOf(name) is not { } order)
             return;
         if (!order.IsOrdered && away.Exists(each => survey.OwnOn(each) is { } own && own.Epoch != EpochOf(each)))
             await order.ReadAsync(context.Source.Count, cancellationToken).ConfigureAwait(false);

@@ -8,7 +8,6 @@ namespace Daybook.Reactions;
 
 /// <summary>What the dead letters of a process need of its book.</summary>
 /// <param name="Storage">Has the coordinator.</param>
-/// <param name="Level">Says where subscriptions keep their parked events.</param>
 /// <param name="Router">Knows which partitions are owned here, and when the book closes.</param>
 /// <param name="Options">The limit, and how long replayed letters are kept.</param>
 /// <param name="Decoder">Knows the personal data of events.</param>
@@ -16,7 +15,7 @@ namespace Daybook.Reactions;
 /// <param name="Time">The clock.</param>
 /// <param name="Logger">The log of projections and reactions.</param>
 internal sealed record LetterContext(
-    Opening<StoredBook> Storage, CurrentLevel Level, PartitionRouter Router, ProjectionOptions Options, IEventDecoder Decoder,
+    Opening<StoredBook> Storage, PartitionRouter Router, ProjectionOptions Options, IEventDecoder Decoder,
     JobSupervisor Jobs, TimeProvider Time, ILogger Logger)
 {
     public async ValueTask<LetterStore> OpenStoreAsync(CancellationToken cancellationToken) =>

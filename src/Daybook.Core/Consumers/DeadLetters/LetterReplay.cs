@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 
 namespace Daybook.Reactions;
@@ -51,9 +50,8 @@ internal sealed class LetterReplay(LetterContext context, LetterIndex index, Let
         }
     }
 
-    private ValueTask RecordAsync(UnfinishedReplays? unfinished) => context.Level.Value >= BookLevels.V04
-        ? store.ChangeAsync(key, letter => letter with { Unfinished = unfinished }, CancellationToken.None)
-        : default;
+    private ValueTask RecordAsync(UnfinishedReplays? unfinished) =>
+        store.ChangeAsync(key, letter => letter with { Unfinished = unfinished }, CancellationToken.None);
 
     private string? RefusalAfter(UnfinishedReplays? unfinished)
     {

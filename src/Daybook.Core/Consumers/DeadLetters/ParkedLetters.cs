@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
@@ -50,8 +49,6 @@ internal sealed class ParkedLetters(LetterContext context, LetterIndex index) : 
         LocalPartitionClient owner, string subscription, PartitionId partition, CancellationToken cancellationToken)
     {
         _ = context.Router.OwnerOf(partition);
-        if (context.Level.Value < BookLevels.V03)
-            return;
         var record = new SubscriptionRecord(owner, subscription);
         await index.UseAsync(partition, ApplyAsync, cancellationToken).ConfigureAwait(false);
 

@@ -137,8 +137,7 @@ public sealed partial class ProjectionHost(
         if (Array.Find(FindAny(projection, LeadOf(projection)), b => b.IsCurrent) is not { Job.Order: { } order } build)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{projection}' is not a read model of the application, so it has no order to accept.");
-        var stored = await _context.Book!.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        await order.AcceptAsync(build.Statuses.First(), stored.Level, cancellationToken).ConfigureAwait(false);
+        await order.AcceptAsync(build.Statuses.First(), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>

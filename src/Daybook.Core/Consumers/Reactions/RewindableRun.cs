@@ -29,7 +29,7 @@ internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, OrderedSo
     public IReadOnlyList<HandledRecord> Ahead => Recorder.Ahead;
 
     /// <summary>Whether its order differs from that of the records.</summary>
-    public bool IsByCommand => run.Effect.InOrder && journals.Count > 1 && CommandTurns.IsAllowed(run);
+    public bool IsByCommand => run.Effect.InOrder && journals.Count > 1;
 
     public IPartitionClient Owners => journals.Owners;
 

@@ -29,9 +29,6 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
     /// <summary>The upgrade step that replaces a tentative start with the sink's checkpoint, and returns what the book then has.</summary>
     public required Func<string, PartitionId, ProgressState, CancellationToken, ValueTask<ProgressState>> Import { get; init; }
 
-    /// <summary>The level of the book, which limits what a sink may write.</summary>
-    public required CurrentLevel Level { get; init; }
-
     /// <summary>Finds the feature that gets its consumers past a truncation, if there is one.</summary>
     public required Func<ICutRecovery?> Recovery { get; init; }
 

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -13,9 +12,6 @@ namespace Daybook.Reactions;
 /// </summary>
 internal sealed class CommandTurns(EffectRun run, PartitionFeed feed, EffectTurns turns, IEffectCursor cursor, EarlyBranches branches)
 {
-    /// <summary>Below this level, owners may not know <see cref="BranchRpc"/>, and the reaction runs by record.</summary>
-    public static bool IsAllowed(EffectRun run) => run.Context.Book?.Level.Value >= BookLevels.V06;
-
     /// <summary>Returns when all records before an offset are handled.</summary>
     public async ValueTask TakeAsync(List<ProjectedEvent> events, JournalOffset until, CancellationToken stop)
     {
@@ -32,8 +28,6 @@ internal sealed class CommandTurns(EffectRun run, PartitionFeed feed, EffectTurn
     /// has placed are left out, because their own numbers give the order by command.</summary>
     private async ValueTask<List<JournalStep>> ReadDecisionsAsync(JournalOffset until, CancellationToken stop)
     {
-        if (!IsAllowed(run))
-            return [];
         var decisions = new List<JournalStep>();
         var copiedEnd = run.Context.Book!.Storage.Former?.CopiedEndOf(feed.Partition) ?? default;
         var from = cursor.Next > copiedEnd ? cursor.Next : copiedEnd;

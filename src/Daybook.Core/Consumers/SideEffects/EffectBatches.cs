@@ -53,7 +53,7 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
     private bool IsReactionInOrder => _run.Effect.InOrder && _effect is ReactionWindow;
 
     private ProjectionOrder View =>
-        IsReactionInOrder && CommandTurns.IsAllowed(_run) ? ProjectionOrder.ByCommand : ProjectionOrder.ByRecord;
+        IsReactionInOrder ? ProjectionOrder.ByCommand : ProjectionOrder.ByRecord;
 
     private JournalOffset PausedAt => _run.Progress.Stored.InBook?.Current.Next ?? _run.Progress.Stored.InSink;
 

@@ -22,7 +22,7 @@ internal static class DamageReports
             if (await coordinator.ReadAsync(journal, cancellationToken).ConfigureAwait(false) is not { } record)
                 return;
             var manifest = JournalManifest.Parse(journal, record.Value.Span);
-            if (manifest.WritesAt >= BookLevels.V04 && manifest.FindDerived(ledger) is not null)
+            if (manifest.WritesAt >= BookLevels.V06 && manifest.FindDerived(ledger) is not null)
             {
                 await coordinator.CreateAsync(KeyOf(BookKeys.PartitionOf(journal), ledger), "{}"u8.ToArray(), cancellationToken)
                     .ConfigureAwait(false);

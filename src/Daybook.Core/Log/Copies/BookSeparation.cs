@@ -15,7 +15,7 @@ public static class BookSeparation
     /// reactions, timers and message publishing, so that they do not repeat the original's work.
     /// </summary>
     /// <remarks>
-    /// It also raises the copy's compatibility level to at least 0.3.0, and detaches it from the original's object storage prefixes and
+    /// It also raises the copy's compatibility level to at least 0.6.0, and detaches it from the original's object storage prefixes and
     /// replicas. The book must be closed. After a failure, it cannot be opened until you call this again.
     /// </remarks>
     /// <param name="coordinator">The records of the copy.</param>

@@ -8,7 +8,7 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal sealed class HeadChanges
 {
-    /// <summary>The <see cref="StreamHead.Change"/> of a head that no run has, and that no change stands for.</summary>
+    /// <summary>The <see cref="StreamHead.Change"/> of the heads in a reader's table, whose changes are not tracked.</summary>
     public const long Untracked = long.MaxValue;
 
     /// <summary>A change takes much less memory than a head.</summary>
@@ -54,12 +54,10 @@ internal sealed class HeadChanges
     {
         if (Limit == 0)
             return;
-        if (head.Change == Untracked)
-            head.ForgetTimes();
         var slot = (int)(Added % Log.ChunkSize);
         if (slot == 0)
             _chunks.Add(_unused.TryPop(out var unused) ? unused : new Chunk());
-        var previous = head.Change > Released && head.Change != Untracked ? head.Change : 0;
+        var previous = head.Change > Released ? head.Change : 0;
         Heads += previous == 0 ? 1 : 0;
         var chunk = _chunks[^1];
         head.Change = ++Added;

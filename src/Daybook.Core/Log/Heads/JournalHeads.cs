@@ -1,9 +1,8 @@
-using Daybook.Coordination;
 using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
 
-/// <summary>The runs of a journal that is owned here. Its book must have level 0.3.0, to which the first run raises the journal.</summary>
+/// <summary>The runs of a journal that is owned here.</summary>
 internal sealed class JournalHeads(Journal journal) : IHeadStore
 {
     public ILedgerStore Ledgers => journal.Reader.Store;
@@ -14,7 +13,7 @@ internal sealed class JournalHeads(Journal journal) : IHeadStore
         journal.Side.WriteAsync(journal.Side.Origin(LedgerPurpose.Heads), fill, cancellationToken);
 
     public ValueTask CommitAsync(LedgerId written, Func<HeadIndex?, HeadIndex> change, Action changed) => journal.Side.CommitAsync(
-        written, (manifest, _) => new(manifest with { Heads = change(manifest.Heads), Level = manifest.Level ?? BookLevels.V03 }), changed);
+        written, (manifest, _) => new(manifest with { Heads = change(manifest.Heads) }), changed);
 
     /// <inheritdoc cref="DerivedCheck.WhyNeededAsync"/>
     public async ValueTask<string?> WhyNeededAsync(PartitionId partition, LedgerId ledger, CancellationToken cancellationToken)

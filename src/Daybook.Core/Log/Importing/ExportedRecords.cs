@@ -65,6 +65,7 @@ internal sealed class ExportedRecords
         if (isEmpty && _records.TryGetValue(BookKeys.Rules, out var rules)
             && await coordinator.ReadAsync(BookKeys.Rules, cancellationToken).ConfigureAwait(false) is null)
             await SettledWrite.WriteAsync(coordinator, BookKeys.Rules, rules, null, cancellationToken).ConfigureAwait(false);
+        await BookMigration.NotePendingAsync(coordinator, _level, cancellationToken).ConfigureAwait(false);
         foreach (var record in replaces ? Enumerable.Reverse(own) : [])
             await coordinator.DeleteAsync(record.Key, record.Version, cancellationToken).ConfigureAwait(false);
         await AddAsync(coordinator, added, replaces ? 0 : own.Count, cancellationToken).ConfigureAwait(false);

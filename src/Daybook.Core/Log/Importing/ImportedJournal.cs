@@ -109,7 +109,7 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
         if (_entry.Count == 0)
             return null;
         using var sent = _entry;
-        sent.Seal(journal.Epoch, journal.Manifest.WritesAt);
+        sent.SealRecords(journal.Epoch);
         if (_runs.Count > 0)
             sent.Number(journal.Epoch, [.. _runs]);
         _runs.Clear();

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Scheduling;
 
@@ -50,7 +49,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             var lease = _parts.Own(await book.AcquireLeaseAsync(partition, cancellationToken).ConfigureAwait(false));
             var identity = new JournalIdentity(book.Id, _map.Count, partition)
             {
-                PreviewNames = hasPreviewNames, Level = book.Level > BookLevels.V02 ? book.Level : null, Placement = _map.Rule,
+                PreviewNames = hasPreviewNames, Level = book.Level, Placement = _map.Rule,
             };
             var journal = _parts.Own(await new JournalTakeover(book.Ledgers, book.Coordinator, identity, scheduler)
                 .RunAsync(lease, cancellationToken).ConfigureAwait(false));
@@ -59,11 +58,10 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
                 .RunAsync(journal.Reader, journal.RecoveredNext, cancellationToken).ConfigureAwait(false);
             journal.Reader.Replayed.Clear();
             _journals.Add(_parts.Own(new ImportedJournal(partition, journal, state, heads, _clock)));
-            if (book.Level >= BookLevels.V05)
-                _clock.MovePast(SequenceNumber.EndOf(journal.Manifest.Ceiling?.Era ?? SequenceNumber.First.Era));
+            _clock.MovePast(SequenceNumber.EndOf(journal.Manifest.Ceiling?.Era ?? SequenceNumber.First.Era));
         }
         await book.EndClaimPeriodAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var journal in _clock.Now.IsStored ? _journals : [])
+        foreach (var journal in _journals)
             await journal.ReserveAsync(cancellationToken).ConfigureAwait(false);
         await SettleAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -134,9 +132,7 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             await journal.ResolveAsync([next.Stream], cancellationToken).ConfigureAwait(false);
             events = [next with { Version = new StreamVersion(journal.State.Streams.GetOrAdd(next.Stream.Value).Version + 1) }];
         }
-        var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
-        if (_clock.Now.IsStored)
-            branches = ImportedBranch.WithRanks(branches, events);
+        var branches = ImportedBranch.WithRanks(ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow()), events);
         return !AsHistory ? branches : branches.ConvertAll(
             branch => branch with { Header = branch.Header with { Options = CustomHeaders.AsHistory(branch.Header.Options) } });
     }

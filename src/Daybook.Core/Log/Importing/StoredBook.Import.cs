@@ -48,8 +48,6 @@ internal sealed partial record StoredBook
         IAsyncEnumerable<(IReadOnlyList<RecordedEvent> Events, PartitionId? Coordinator)> commands, bool asHistory,
         CancellationToken cancellationToken)
     {
-        if (asHistory)
-            BookLevels.Require(Level, BookLevels.V03, "An import of history into a book with reactions or timers");
         var (exported, hasMixedShapes) = (records.Select(each => new ExportedRecords(each)).ToList(), false);
         var import = new JournalImport(this, new DaybookOptions().LedgerBytes, TimeProvider.System) { AsHistory = asHistory };
         await using var ending = import.ConfigureAwait(false);

@@ -87,7 +87,7 @@ internal sealed class Journal(
         RecoveryPoint point = null!;
         return Side.ReplaceAsync(
             Side.Origin(LedgerPurpose.RecoveryPoint), async writer => point = await fill(writer).ConfigureAwait(false),
-            (r, _) => r with { RecoveryPoint = point, Level = r.Level ?? (point.Heads is null ? null : BookLevels.V03) },
+            (r, _) => r with { RecoveryPoint = point },
             cancellationToken);
     }
 
@@ -184,7 +184,7 @@ internal sealed class Journal(
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         var before = Manifest;
         var changed = Side.WithoutDeleted(await change(before, record.Edit(Epoch, _version, cancellationToken)).ConfigureAwait(false));
-        if (before is { Level: not null, HasAllHeads: true } && !changed.HasAllHeads) // it was planned before a damaged run was dropped
+        if (before.HasAllHeads && !changed.HasAllHeads) // it was planned before a damaged run was dropped
             throw new DaybookException(ErrorCode.Unavailable,
                 $"The stream index of partition {identity.Partition} must be rebuilt before its journal can be changed; try again.");
         try

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
@@ -111,7 +110,7 @@ internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Pa
 
     public PlacementRule Placement { get; init; } = PlacementRule.Spread;
 
-    /// <summary>The <see cref="JournalManifest.Level"/> that the journal gets if it does not exist yet.</summary>
+    /// <summary>The <see cref="JournalManifest.Level"/> that a takeover gives the journal, unless it has a higher one.</summary>
     public Version? Level { get; init; }
 
     /// <summary>The key of the manifest.</summary>
@@ -123,6 +122,6 @@ internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Pa
     public LedgerOrigin Origin(LedgerPurpose purpose, Epoch epoch) => new()
     {
         Purpose = purpose, Book = Book, Partitions = Partitions, Partition = Partition.Value, Epoch = epoch, PreviewNames = PreviewNames,
-        Placement = Placement.ToStored(), Level = Level >= BookLevels.V04 ? Level : null,
+        Placement = Placement.ToStored(), Level = Level,
     };
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Coordination;
 using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
@@ -127,8 +126,8 @@ internal sealed class SideLedgers(Journal journal, ILedgerStore ledgers, Journal
         manifest with { Loose = loose.Length == 0 ? null : loose };
 
     /// <summary>A long placement rule may leave no room for the token, which only saves backups some reading.</summary>
-    private byte[] MetadataOf(LedgerOrigin origin) => journal.Manifest.WritesAt >= BookLevels.V04
-        && (origin with { Token = newToken() }).ToBytes() is { Length: <= LedgerErrors.MaxMetadataBytes } bytes ? bytes : origin.ToBytes();
+    private byte[] MetadataOf(LedgerOrigin origin) =>
+        (origin with { Token = newToken() }).ToBytes() is { Length: <= LedgerErrors.MaxMetadataBytes } bytes ? bytes : origin.ToBytes();
 
     private async ValueTask NoteAsync(LedgerId ledger)
     {

@@ -6,10 +6,10 @@ namespace Daybook.Core.Log;
 /// happened; it returns the next effect.
 /// </summary>
 /// <param name="leaseEpoch">The epoch of the new owner's lease.</param>
-/// <param name="level">The <see cref="JournalManifest.Level"/> of the journal if it is new.</param>
+/// <param name="level">The level to which the journal is raised before its first new entry; null to leave it.</param>
 internal sealed class TakeoverMachine(Epoch leaseEpoch, Version? level = null)
 {
-    private JournalManifest _manifest = new() { Level = level };
+    private JournalManifest _manifest = new();
     private long? _version;
     private JournalLedger? _emptied;
     private LedgerId? _created;
@@ -22,7 +22,10 @@ internal sealed class TakeoverMachine(Epoch leaseEpoch, Version? level = null)
         _version = manifest is null ? null : version;
         _manifest = manifest ?? _manifest;
         var epoch = _manifest.Epoch >= leaseEpoch ? _manifest.Epoch.Next : leaseEpoch;
-        _manifest = _manifest with { Format = 1, Epoch = epoch, IsSealed = false };
+        _manifest = _manifest with
+        {
+            Format = 1, Epoch = epoch, IsSealed = false, Level = level > _manifest.Level ? level : _manifest.Level,
+        };
         return new TakeoverEffect.WriteManifest(_manifest, _version);
     }
 

@@ -10,7 +10,7 @@ internal sealed class CurrentLevel(Opening<StoredBook> storage, Scheduler schedu
     private readonly Signal _raised = new(scheduler);
     private volatile Version? _read;
 
-    public Version Value => _read ?? storage.Value?.Level ?? BookLevels.V02;
+    public Version Value => _read ?? storage.Value?.Level ?? BookLevels.V06;
 
     /// <summary>Whether the last read found a level that this release does not support.</summary>
     public bool IsTooNew { get; private set; }

@@ -17,12 +17,16 @@ internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvi
     public static readonly TimeSpan StartingTime = TimeSpan.FromSeconds(2);
 
     /// <summary>Raises the book to the newest level.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, or the book
-    /// has no record of its level.</exception>
-    public ValueTask RunAsync(CancellationToken cancellationToken) => RaiseAsync(_ => BookLevels.Newest, cancellationToken);
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, or the book has not
+    /// migrated yet.</exception>
+    public ValueTask RunAsync(CancellationToken cancellationToken) =>
+        RaiseAsync(stored => stored.Level >= BookLevels.V06 ? BookLevels.Newest : throw NotMigrated(), cancellationToken);
 
-    /// <summary>Completes or undoes an interrupted raise. It goes no further than the level that was asked for, which may be that of an
-    /// earlier release.</summary>
+    /// <summary>Raises a book to level 0.6.0, unless it has reached that. No process of any earlier release may be running.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one is running.</exception>
+    public ValueTask MigrateAsync(CancellationToken cancellationToken) => RaiseAsync(_ => BookLevels.V06, cancellationToken);
+
+    /// <summary>Completes or undoes an interrupted raise.</summary>
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public ValueTask ResumeAsync(CancellationToken cancellationToken) =>
         RaiseAsync(stored => stored.Raising ?? stored.Level, cancellationToken);
@@ -33,7 +37,7 @@ internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvi
         await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
         while (true)
         {
-            var record = await book.Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) ?? throw NeverOpened();
+            var record = await book.Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) ?? throw NotMigrated();
             var (naming, stored) = NamingRecord.Parse(record.Value.Span);
             var target = targetOf(stored);
             if (stored.Level >= target)
@@ -41,14 +45,14 @@ internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvi
             var isMarked = stored.Raising == target;
             if (isMarked && !book.Ledgers.ListsLocally)
                 await scheduler.DelayAsync(StartingTime, time, cancellationToken).ConfigureAwait(false);
-            var older = await book.FindOlderProcessesAsync(target, cancellationToken).ConfigureAwait(false) ?? [];
+            var older = await book.FindOlderProcessesAsync(BookLevels.Newest, cancellationToken).ConfigureAwait(false) ?? [];
             var next = older.Count > 0 ? new StoredLevel(stored.Level)
                 : isMarked ? new StoredLevel(target) : stored with { Raising = target };
             var isStored = next == stored
                 || await NamingRecord.TryWriteAsync(book.Coordinator, naming, next, record.Version, cancellationToken)
                     .ConfigureAwait(false);
             if (isStored && older.Count > 0)
-                throw OlderAreRunning(older, stored.Level);
+                throw target == BookLevels.V06 ? BookMigration.OlderAreRunning(older, stored.Level) : OlderAreRunning(older, stored.Level);
         }
     }
 
@@ -56,6 +60,6 @@ internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvi
         $"The upgrade was not finalized, because an older release of Daybook is running: {string.Join(", ", older)}. The book stays at " +
         $"level {level}. Stop or upgrade those processes, and try again. A process that has crashed counts until its leases expire.");
 
-    private static DaybookException NeverOpened() => new(ErrorCode.InvalidArgument,
-        "The upgrade was not finalized, because the book has not recorded a level yet. Start the upgraded application first.");
+    private static DaybookException NotMigrated() => new(ErrorCode.InvalidArgument,
+        "The upgrade was not finalized, because the book has not migrated yet. Start the upgraded application first.");
 }

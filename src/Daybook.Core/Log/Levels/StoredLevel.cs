@@ -15,17 +15,4 @@ internal sealed record StoredLevel(Version Level, Version? Raising = null)
         await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is { } record
             ? NamingRecord.Parse(record.Value.Span).Level
             : Oldest;
-
-    /// <summary>The level in the record that holds it; the oldest if that cannot be read.</summary>
-    public static Version OfRecord(CoordinationRecord record)
-    {
-        try
-        {
-            return NamingRecord.Parse(record.Value.Span).Level.Level;
-        }
-        catch (DaybookException)
-        {
-            return Oldest.Level;
-        }
-    }
 }

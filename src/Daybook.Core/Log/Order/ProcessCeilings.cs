@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
@@ -17,9 +16,9 @@ internal sealed class ProcessCeilings(SequenceClock clock, Scheduler scheduler)
     /// <summary>Returns the <see cref="SequenceCeiling.Holder"/> of a sole owner.</summary>
     public Func<long> Holder { get; init; } = static () => 0;
 
-    /// <summary>The ceiling that an owner stores now; null while entries get no numbers.</summary>
-    public SequenceCeiling? Next => clock.Now is not { IsStored: true } now ? null
-        : clock.IsSole ? new(now.Era, long.MaxValue, Holder()) : new(now.Era, now.Ticks + s_reserved.Ticks);
+    /// <summary>The ceiling that an owner stores now.</summary>
+    public SequenceCeiling Next =>
+        clock.Now is var now && clock.IsSole ? new(now.Era, long.MaxValue, Holder()) : new(now.Era, now.Ticks + s_reserved.Ticks);
 
     /// <inheritdoc cref="JournalTakeover.Reserve"/>
     public JournalManifest Reserve(PartitionId partition, JournalManifest manifest)
@@ -30,22 +29,22 @@ internal sealed class ProcessCeilings(SequenceClock clock, Scheduler scheduler)
         return manifest with
         {
             Ceiling = clock.IsSole ? Next : SequenceCeiling.Covering(found, clock.Now),
-            SharedCeiling = SharedFor(partition, manifest),
+            SharedCeiling = SharedFor(partition),
         };
     }
 
     /// <summary>Gives the manifest of a journal that is owned here the <see cref="Next"/> ceiling.</summary>
     public JournalManifest Raise(PartitionId partition, JournalManifest manifest) =>
-        manifest with { Ceiling = Next, SharedCeiling = SharedFor(partition, manifest) };
+        manifest with { Ceiling = Next, SharedCeiling = SharedFor(partition) };
 
     /// <summary>
     /// The <see cref="JournalManifest.SharedCeiling"/> of a journal that is owned here. It is the number of the process's first partition,
     /// so a book never has more records than partitions. Two processes may get the same one, which is safe.
     /// </summary>
-    /// <returns>Null for a sole owner, and while an older release could take the journal over.</returns>
-    private int? SharedFor(PartitionId partition, JournalManifest manifest)
+    /// <returns>Null for a sole owner.</returns>
+    private int? SharedFor(PartitionId partition)
     {
-        if (clock.IsSole || manifest.WritesAt < BookLevels.V06)
+        if (clock.IsSole)
             return null;
         Interlocked.CompareExchange(ref _shared, partition.Value, -1);
         return _shared;

@@ -12,15 +12,12 @@ internal sealed class SequenceClock(TimeProvider? time, bool isSole)
     private SequenceNumber _last;
     private long _offset = long.MinValue / 2; // of the ticks from the monotonic clock
 
-    /// <summary>Whether the book's level allows numbers. A number from elsewhere proves that too.</summary>
-    public Func<bool> HasLevel { get; init; } = static () => false;
-
     public bool IsSole => isSole;
 
-    /// <summary>At least every number so far, and below all later ones; the default value while entries get none.</summary>
+    /// <summary>At least every number so far, and below all later ones; the default value in a client that has heard of none.</summary>
     public SequenceNumber Now => Advance(0);
 
-    /// <summary>The number for an entry; the default value while entries get none.</summary>
+    /// <summary>The number for an entry.</summary>
     public SequenceNumber Next() => Advance(1);
 
     /// <summary>Takes a number from another process. A sole owner ignores it, so that it never writes in its successor's era.</summary>
@@ -50,7 +47,7 @@ internal sealed class SequenceClock(TimeProvider? time, bool isSole)
     {
         lock (_lock)
         {
-            if (!_last.IsStored && HasLevel())
+            if (!_last.IsStored && time is not null)
                 MovePast(SequenceNumber.First);
             if (!_last.IsStored)
                 return default;

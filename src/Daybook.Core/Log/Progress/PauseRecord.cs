@@ -20,14 +20,12 @@ internal sealed record PauseRecord(int Format, long Revision, IReadOnlyList<Stor
         Parse(await coordinator.ReadAsync(BookKeys.Pauses, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Adds a pause. A consumer that is paused keeps the one that it has.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a release that ignores the record may run the book.
-    /// </exception>
-    public static async ValueTask<PauseRecord> AddAsync(ICoordinator coordinator, StoredPause pause, CancellationToken cancellationToken)
-    {
-        var stored = await StoredLevel.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false);
-        BookLevels.Require(stored.Level, BookLevels.V06, "Pausing a consumer");
-        return await ChangeAsync(coordinator, pause.Name, pause, cancellationToken).ConfigureAwait(false);
-    }
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has not migrated yet.</exception>
+    public static async ValueTask<PauseRecord> AddAsync(ICoordinator coordinator, StoredPause pause, CancellationToken cancellationToken) =>
+        await StoredBook.ReadLevelAsync(coordinator, cancellationToken).ConfigureAwait(false) >= BookLevels.V06
+            ? await ChangeAsync(coordinator, pause.Name, pause, cancellationToken).ConfigureAwait(false)
+            : throw new DaybookException(ErrorCode.InvalidArgument,
+                "A consumer cannot be paused before the book has migrated. Start the upgraded application first.");
 
     /// <summary>Removes a consumer's pause, if it has one.</summary>
     public static ValueTask<PauseRecord> RemoveAsync(ICoordinator coordinator, string consumer, CancellationToken cancellationToken) =>

@@ -64,14 +64,14 @@ internal sealed class EntryBuilder : IDisposable
     /// <summary>The size the record begun last has by now.</summary>
     public int RecordBytes => Encoder.Length - _recordStart;
 
-    /// <summary>Writes the frame of an entry that is derived from a journal, and so needs no higher level than that has.</summary>
+    /// <summary>Writes the frame of an entry that is derived from a journal, in the lowest format that has its features.</summary>
     public void Seal(Epoch epoch) => Seal(epoch, EntryFormat.Least(Encoder.Features));
 
-    /// <summary>Writes the frame in the format of a level.</summary>
-    public void Seal(Epoch epoch, Version level) => Seal(epoch, EntryFormat.For(Encoder.Features, level));
+    /// <summary>Writes the frame of an entry of a journal.</summary>
+    public void SealRecords(Epoch epoch) => Seal(epoch, new EntryFormat(EntryFormat.Last, Encoder.Features));
 
-    /// <summary>Adds sequence numbers to a sealed entry, and seals it again. The book must have level 0.5.0.</summary>
-    /// <param name="epoch">The epoch that it was sealed with.</param>
+    /// <summary>Adds sequence numbers to an entry of a journal, and seals it.</summary>
+    /// <param name="epoch">The owner's epoch.</param>
     /// <param name="runs">In rising order; the first begins with record 0.</param>
     public void Number(Epoch epoch, params ReadOnlySpan<NumberRun> runs)
     {

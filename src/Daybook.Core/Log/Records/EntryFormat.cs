@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Daybook.Coordination;
 using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
@@ -14,7 +13,7 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
 {
     public const byte Last = 10;
 
-    /// <summary>The features that also have a number, so they can be written at level 0.2.0. This set is closed.</summary>
+    /// <summary>The features that also have a number. This set is closed.</summary>
     private const EntryFeatures Numbered = EntryFeatures.Sparse | Format8;
 
     /// <summary>The features that this release can read.</summary>
@@ -47,19 +46,6 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
         Last => Known & ~(EntryFeatures.Sparse | EntryFeatures.Sequenced | EntryFeatures.Claims),
         _ => EntryFeatures.None,
     });
-
-    /// <summary>The format to write in a journal of a level.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a feature needs a higher level.</exception>
-    public static EntryFormat For(EntryFeatures features, Version level)
-    {
-        if ((features & EntryFeatures.Claims) != 0)
-            BookLevels.Require(level, BookLevels.V06, $"The journal feature '{EntryFeatures.Claims}'");
-        if (level >= BookLevels.V03)
-            return new(Last, features);
-        if ((features & ~Numbered) is not EntryFeatures.None and var unnumbered)
-            BookLevels.Require(level, BookLevels.V03, $"The journal feature '{unnumbered}'");
-        return Least(features);
-    }
 
     /// <summary>The lowest number from 2 on that has all the features.</summary>
     public static EntryFormat Least(EntryFeatures features)

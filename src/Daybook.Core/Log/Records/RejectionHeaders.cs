@@ -30,14 +30,6 @@ internal static class RejectionHeaders
         return header with { Options = header.Options with { Headers = headers } };
     }
 
-    /// <summary>The header without them, for a level that has none. An application must not supply its own.</summary>
-    public static CommandHeader Remove(in CommandHeader header) => header.Options.Headers is { } headers
-        ? header with
-        {
-            Options = header.Options with { Headers = headers.Where(each => each.Key is not (Command or Streams)).ToDictionary() },
-        }
-        : header;
-
     /// <summary>The streams of a rejection or conflict in UTF-8, with a <see cref="Separator"/> between them; empty if the record does not
     /// name them.</summary>
     public static ReadOnlySpan<byte> StreamsIn(scoped in JournalRecord record) =>

@@ -31,7 +31,7 @@ internal sealed class BookRepartition(
     {
         var before = await from.ReadMapAsync(cancellationToken).ConfigureAwait(false);
         var maps = new MapChange(before, new PartitionMap(options.Partitions, options.Placement ?? before.Rule));
-        maps.Check((await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level);
+        maps.Check();
         var hasEnded = await from.ReadIdAsync(cancellationToken).ConfigureAwait(false) is null; // then only the last step is left
         if (!options.AllowsUnmatchedPlacement && !hasEnded)
             await new PlacementCheck(before.Rule, maps.After.Rule).RunAsync(from, before.Count, scheduler, cancellationToken)

@@ -57,7 +57,7 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
             events += group.Count;
         }
         var ranks = groups.RanksOf(events);
-        if (journals[0].IsNumbered && (firstRank is not null || routed.Exists(each => each.Partition != routed[0].Partition)))
+        if (firstRank is not null || routed.Exists(each => each.Partition != routed[0].Partition))
             ranks ??= [.. Enumerable.Range(firstRank ?? 0, events)];
         var first = 0;
         foreach (var each in routed)

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
@@ -16,18 +15,13 @@ internal sealed class MapChange(PartitionMap before, PartitionMap after)
 
     private bool ChangesRule => !before.Rule.Equals(after.Rule);
 
-    /// <param name="level">The level of the book.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: nothing changes, or the level is too low.</exception>
-    public void Check(Version level)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: nothing changes.</exception>
+    public void Check()
     {
         if (before.Count == after.Count && !ChangesRule)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The book already has {before.Count} partitions and the placement rule '{before.Rule}'. Nothing was changed. Choose " +
                 "another number or rule.");
-        if (ChangesRule && level < BookLevels.V03)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Placement groups need level {BookLevels.V03}, but the book is at level {level}. Nothing was changed. Run " +
-                "'daybook upgrade finalize' first.");
     }
 
     public IReadOnlyList<PartitionId> HeirsOf(PartitionId partition) =>

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -50,7 +49,7 @@ internal sealed class RepartitionAttempt(
         var identities = Enumerable.Range(0, options.Partitions)
             .Select(i => new JournalIdentity(_id, options.Partitions, new PartitionId(i))
             {
-                PreviewNames = naming.HasPreviewNames, Level = level > BookLevels.V02 ? level : null, Placement = maps.After.Rule,
+                PreviewNames = naming.HasPreviewNames, Level = BookMigration.WrittenLevel(level), Placement = maps.After.Rule,
             })
             .ToArray();
         var targets = Array.ConvertAll(identities, identity => new TargetJournal(to.Ledgers, identity, epoch, options, memory));
@@ -184,7 +183,8 @@ internal sealed class RepartitionAttempt(
         IReadOnlyList<ReactionProgress> reactions, CancellationToken cancellationToken)
     {
         var consumers = new MovedConsumers(former, starts, _id, maps.After);
-        var level = new StoredLevel((await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level);
+        var before = await StoredBook.ReadLevelAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
+        var level = new StoredLevel(BookMigration.WrittenLevel(before));
         await Book.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming, level), cancellationToken).ConfigureAwait(false);
         await Book.WriteAsync(BookKeys.Partitions, new PartitionsRecord(maps.After).ToBytes(), cancellationToken).ConfigureAwait(false);
         await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
@@ -193,5 +193,6 @@ internal sealed class RepartitionAttempt(
         await new PluginCopies(from, to with { Id = _id }).MoveAsync(found, cancellationToken).ConfigureAwait(false);
         var carried = ProgressCopies.Move(found, maps.Before.Count, consumers);
         await Book.CarryAsync(LetterCopies.Move(carried, former, maps.After), consumers.Move, cancellationToken).ConfigureAwait(false);
+        await BookMigration.NotePendingAsync(to.Coordinator, before, cancellationToken).ConfigureAwait(false);
     }
 }

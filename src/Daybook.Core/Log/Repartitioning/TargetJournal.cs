@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Ledgers;
 
@@ -33,11 +32,7 @@ internal sealed class TargetJournal(
 
     /// <summary>What its owner will remember. Commands are only added to it.</summary>
     public PartitionState State { get; } =
-        PartitionState.ToFill(
-            options.CommandWindow, identity.Level is null ? 0 : MemoryShares.Of(options).For(options.Partitions).DirtyHeads);
-
-    /// <summary>Whether the level allows sequence numbers and ranks.</summary>
-    public bool IsNumbered { get; } = identity.Level >= BookLevels.V05;
+        PartitionState.ToFill(options.CommandWindow, MemoryShares.Of(options).For(options.Partitions).DirtyHeads);
 
     /// <summary>The number of the next records.</summary>
     public SequenceNumber Number { get; set; } = SequenceNumber.First;
@@ -46,7 +41,7 @@ internal sealed class TargetJournal(
     public JournalManifest Manifest => new()
     {
         Epoch = epoch, Ledgers = [.. _ledgers], States = HasGaps ? Next : default, RecoveryPoint = _recoveryPoint, Commands = _index.Index,
-        Heads = _heads.Open.Current.Index, Level = identity.Level, Ceiling = IsNumbered ? new(Number.Era, long.MaxValue) : null,
+        Heads = _heads.Open.Current.Index, Level = identity.Level, Ceiling = new(Number.Era, long.MaxValue),
     };
 
     /// <summary>The offset of the next record.</summary>
@@ -76,7 +71,7 @@ internal sealed class TargetJournal(
             TurnPage();
         _open.Entry.Encoder.Require(features);
         State.NoteFeatures(features);
-        if (IsNumbered && (_open.Runs is [] || _open.Runs[^1].Number != Number))
+        if (_open.Runs is [] || _open.Runs[^1].Number != Number)
             _open.Runs.Add(new NumberRun(_open.Entry.Count, Number));
         return (_open.Entry.Begin(kind), _open.Entry.Encoder);
     }
@@ -215,9 +210,7 @@ internal sealed class TargetJournal(
     private void TurnPage()
     {
         var entry = _open.Entry;
-        entry.Seal(epoch);
-        if (IsNumbered)
-            entry.Number(epoch, [.. _open.Runs]);
+        entry.Number(epoch, [.. _open.Runs]);
         _full.Enqueue(_open);
         _open = new Page(entry.Ledger, entry.Entry + 1, entry.Next);
     }

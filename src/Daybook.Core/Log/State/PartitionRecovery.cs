@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
@@ -27,9 +26,6 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
 
     /// <summary>The offset after the last record that was replayed.</summary>
     public JournalOffset Next => _cursor?.Next ?? default;
-
-    /// <summary>The level of the book, to which the journal may not have been raised yet.</summary>
-    public Version Level { get; init; } = BookLevels.V02;
 
     /// <summary>Takes the heads when there are too many. Only the owner of the journal has one.</summary>
     public HeadIndexer? Spill { get; set; }
@@ -147,13 +143,12 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     private async ValueTask<JournalOffset> RestoreAsync(JournalReader journal, CancellationToken cancellationToken)
     {
         var manifest = journal.Manifest;
-        var limit = Level >= BookLevels.V03 || manifest.WritesAt >= BookLevels.V03 ? dirtyHeads : 0;
         _hasLaterHeads = manifest is { HeadsEnd.Value: 0, RecoveryPoint.Heads: null };
         if (manifest.RecoveryPoint is { } point)
         {
             try
             {
-                var restore = new RecoveryPointRestore(_state = PartitionState.ToFill(commandWindow, limit))
+                var restore = new RecoveryPointRestore(_state = PartitionState.ToFill(commandWindow, dirtyHeads))
                 {
                     SkipsStreams = manifest.HeadsEnd.Value > 0, Relieve = RelieveAsync,
                 };
@@ -166,7 +161,7 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
                 warn(e);
             }
         }
-        _state = PartitionState.ToFill(commandWindow, limit);
+        _state = PartitionState.ToFill(commandWindow, dirtyHeads);
         return manifest.Start;
     }
 

@@ -89,13 +89,10 @@ internal sealed class StreamHead(string name, HeadChanges? changes = null)
             : new Milestone(Times.Latest, version, version == _version ? Last : Location.None, at) { IsPartial = !IsResolved });
     }
 
-    /// <summary>Notes that the index lacks the milestones of its events so far.</summary>
-    public void ForgetTimes() => Times = StreamTimes.UnknownUpTo(_version);
-
     /// <summary>Gives the index the times and milestones that it has lacked.</summary>
     public void Adopt(StreamSurvey survey)
     {
-        if (changes is not { Limit: > 0 } || Change == HeadChanges.Untracked || Times.Undated != survey.Undated)
+        if (changes is not { Limit: > 0 } || Times.Undated != survey.Undated)
             return;
         Times = (Times with { Undated = 0 }).After(survey.Early);
         changes.Add(this);

@@ -4,9 +4,8 @@ using System.Text;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// The heads that a partition has in memory, found by text or by UTF-8 without making a string. Once its changes are tracked, those are
-/// the heads that are dirty or in use, and the <see cref="HeadIndex"/> has the others. Below level 0.3.0 it has all. Each keeps its place,
-/// so that they can be gone through a slice at a time while others come and go.
+/// The heads that a partition has in memory, found by text or by UTF-8 without making a string. A writer's table has the heads that are
+/// dirty or in use, and the <see cref="HeadIndex"/> has the others. A reader's table keeps all that it has replayed.
 /// </summary>
 internal sealed class StreamTable
 {
@@ -34,9 +33,6 @@ internal sealed class StreamTable
     public int Count => Places - _unused.Count;
 
     public IEnumerable<StreamHead> All => _heads.Take(Places).OfType<StreamHead>();
-
-    /// <summary>Some of the places; null where no stream is.</summary>
-    public ReadOnlySpan<StreamHead?> Slice(int from, int most) => _heads.AsSpan(from, Math.Min(most, Places - from));
 
     public StreamHead? Find(ReadOnlySpan<char> name) => PlaceOf(name, Hash(name)) is var place and >= 0 ? _heads[place] : null;
 
@@ -117,7 +113,7 @@ internal sealed class StreamTable
         Changes.Resize(dirtyHeads);
     }
 
-    /// <summary>Frees its places if most are unused. The heads get other places, so nobody may be going through its slices.</summary>
+    /// <summary>Frees its places if most are unused.</summary>
     public void Compact()
     {
         var needed = Count + Changes.Limit;

@@ -51,6 +51,9 @@ internal static class BookKeys
     /// <summary>Says that an application has acknowledged today's rules for the book. Exports carry it too.</summary>
     public const string Rules = $"{Features}/rules";
 
+    /// <summary>See <see cref="PendingMigration"/>. Every copy carries it.</summary>
+    public const string Migration = $"{Features}/migration";
+
     public const string KeysCheck = "checks/subject-keys";
     public const string UniqueCheck = "checks/unique-values";
     public const string MarksCheck = "checks/marks";

@@ -24,17 +24,11 @@ internal sealed class FeatureRecord(string name, bool isCopied = true)
 
     /// <summary>Changes the record by compare-and-set.</summary>
     /// <param name="book">Where it is.</param>
-    /// <param name="level">The book's level.</param>
     /// <param name="change">Gets the content, if any, and returns the new one; null to delete the record. It may be called again.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the level is below 0.4.0, so an earlier release could
-    /// copy the book without the record.</exception>
-    public Task ChangeAsync(StoredBook book, Version level, Func<JsonNode?, JsonNode?> change, CancellationToken cancellationToken)
-    {
-        BookLevels.Require(level, BookLevels.V04, $"The record '{name}'");
-        return _record.ChangeAsync(book.Coordinator,
+    public Task ChangeAsync(StoredBook book, Func<JsonNode?, JsonNode?> change, CancellationToken cancellationToken) =>
+        _record.ChangeAsync(book.Coordinator,
             found => change(Parse(found)) is { } changed ? Encoding.UTF8.GetBytes(changed.ToJsonString()) : null, cancellationToken);
-    }
 
     private static JsonNode? Parse(CoordinationRecord? record)
     {

@@ -11,13 +11,13 @@ internal static class SideEffectRecord
     public static async ValueTask<bool> IsOffAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
         await ReadAsync(coordinator, cancellationToken).ConfigureAwait(false) is not null;
 
-    /// <summary>First raises a book below <see cref="BookLevels.SideEffectsOff"/> to that level, because an earlier release would ignore
-    /// the record. Can be repeated.</summary>
+    /// <summary>First raises a book below level 0.6.0, because an early release would ignore the record. Can be repeated.</summary>
     public static async ValueTask TurnOffAsync(
         ICoordinator coordinator, BookNaming naming, Version level, CancellationToken cancellationToken)
     {
         var record = await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false);
-        var raised = NamingRecord.ToBytes(naming, new StoredLevel(level > BookLevels.SideEffectsOff ? level : BookLevels.SideEffectsOff));
+        var raised = NamingRecord.ToBytes(naming, new StoredLevel(BookMigration.WrittenLevel(level)));
+        await BookMigration.NotePendingAsync(coordinator, level, cancellationToken).ConfigureAwait(false);
         await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, raised, record?.Version, cancellationToken).ConfigureAwait(false);
         await BookIdentity.ReadOrCreateAsync(coordinator, BookKeys.SideEffectsOff, """{"format":1}""", cancellationToken)
             .ConfigureAwait(false);

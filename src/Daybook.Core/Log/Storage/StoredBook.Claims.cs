@@ -44,7 +44,7 @@ internal sealed partial record StoredBook
     /// <summary>The same for a book that has had no owner yet. Call it before this process takes a partition over.</summary>
     public async Task BeginClaimPeriodIfNewAsync(CancellationToken cancellationToken)
     {
-        if (IsNew && Level >= BookLevels.V06)
+        if (IsNew)
         {
             await CheckOwnersAsync(
                 () => HasNoJournalsAsync(cancellationToken), marked => marked with { State = ClaimState.Always }, cancellationToken)

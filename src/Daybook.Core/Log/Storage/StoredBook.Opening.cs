@@ -1,13 +1,15 @@
 using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Ledgers;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
 /// <content>Opening for a process that will write. It has two steps, so that the process can refuse the book in between.</content>
 internal sealed partial record StoredBook
 {
-    /// <summary>Opens the book for writing, and creates it in empty stores. If that fails, nothing stays open.</summary>
+    /// <summary>Opens the book for a writer without a model, and creates it in empty stores. A book below level 0.6.0 is raised. If that
+    /// fails, nothing stays open.</summary>
     public static async ValueTask<StoredBook> OpenAsync(
         Func<CancellationToken, ValueTask<ILedgerStore>> ledgers, Func<CancellationToken, ValueTask<ICoordinator>> coordinator,
         Func<ILedgerStore, ICoordinator, ILedgerStore>? tiers,
@@ -17,7 +19,11 @@ internal sealed partial record StoredBook
         try
         {
             book = await book.InspectAsync(tiers, map, choice, random, cancellationToken).ConfigureAwait(false);
-            return await book.EstablishAsync(choice, random, cancellationToken).ConfigureAwait(false);
+            if (book.Level < BookLevels.V06)
+                await BookMigration.RequireStoppedAsync(book, cancellationToken).ConfigureAwait(false);
+            await BookMigration.NotePendingAsync(book.Coordinator, book.Level, cancellationToken).ConfigureAwait(false);
+            book = await book.EstablishAsync(choice, random, cancellationToken).ConfigureAwait(false);
+            return await book.MigrateAsync(Scheduler.ThreadPool, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -48,7 +54,7 @@ internal sealed partial record StoredBook
             Former = await FormerPositions.ReadAsync(Coordinator, cancellationToken).ConfigureAwait(false),
             Naming = naming.With(choice),
             Level = stored.Level,
-            FoundLevel = stored.Level,
+            FoundLevel = await BookMigration.ReadPendingAsync(Coordinator, cancellationToken).ConfigureAwait(false) ?? stored.Level,
             HadSideEffectsOff = await AreSideEffectsOffAsync(cancellationToken).ConfigureAwait(false),
         };
     }
@@ -59,6 +65,30 @@ internal sealed partial record StoredBook
         var id = Id != Guid.Empty ? Id : await BookIdentity.EstablishAsync(Coordinator, random, cancellationToken).ConfigureAwait(false);
         var (naming, stored) = await NamingRecord.EstablishAsync(Ledgers, Coordinator, choice, cancellationToken).ConfigureAwait(false);
         return this with { Id = id, Naming = naming, Level = stored.Level };
+    }
+
+    /// <summary>Raises an established book to level 0.6.0, unless it has reached that. Each takeover then raises its journal.</summary>
+    public async ValueTask<StoredBook> MigrateAsync(Scheduler scheduler, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (Level >= BookLevels.V06)
+            return this;
+        await new LevelRaise(this, scheduler, time).MigrateAsync(cancellationToken).ConfigureAwait(false);
+        return this with { Level = BookLevels.V06 };
+    }
+
+    /// <summary>Whether the records of a coordinator may be those of a book that has data and is below level 0.6.0.</summary>
+    public static bool MayNeedMigration(IReadOnlyDictionary<string, CoordinationRecord> records)
+    {
+        try
+        {
+            return records.Keys.Any(key => CoordinationKey.IsChild(BookKeys.Journals, key))
+                && (!records.TryGetValue(BookKeys.Naming, out var naming)
+                    || NamingRecord.Parse(naming.Value.Span).Level.Level < BookLevels.V06);
+        }
+        catch (DaybookException)
+        {
+            return true;
+        }
     }
 
     private async Task<bool> HasNoJournalsAsync(CancellationToken cancellationToken) =>

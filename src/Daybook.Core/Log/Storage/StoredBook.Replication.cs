@@ -12,12 +12,11 @@ internal sealed partial record StoredBook
     public ValueTask<CoordinationRecord?> ReadReplicationAsync(CancellationToken cancellationToken) =>
         Coordinator.ReadAsync(BookKeys.Replication, cancellationToken);
 
-    /// <summary>Creates or changes the record, if the book's level allows it.</summary>
+    /// <summary>Creates or changes the record, if there is a book.</summary>
     /// <returns>Whether the book has the record now.</returns>
     public async ValueTask<bool> RecordReplicationAsync(Func<ReadOnlyMemory<byte>, byte[]> change, CancellationToken cancellationToken)
     {
-        if (await ReadIdAsync(cancellationToken).ConfigureAwait(false) is null
-            || await ReadLevelAsync(Coordinator, cancellationToken).ConfigureAwait(false) < BookLevels.V05)
+        if (await ReadIdAsync(cancellationToken).ConfigureAwait(false) is null)
             return false;
         await new CheckRecords(BookKeys.Replication).ChangeAsync(Coordinator, found => change(found?.Value ?? default), cancellationToken)
             .ConfigureAwait(false);

@@ -28,10 +28,11 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     public BookNaming Naming { get; init; } = BookNaming.Exact;
 
     /// <summary>Its level when it was opened. <see cref="CurrentLevel"/> follows it from there.</summary>
-    public Version Level { get; init; } = BookLevels.V02;
+    public Version Level { get; init; } = BookLevels.V06;
 
-    /// <summary>The level that it had before this process migrated it. Otherwise the same as <see cref="Level"/>.</summary>
-    public Version FoundLevel { get; init; } = BookLevels.V02;
+    /// <summary>The level that it had before the <see cref="BookMigration"/>, if that was still to do when it was opened. Otherwise the
+    /// same as <see cref="Level"/>.</summary>
+    public Version FoundLevel { get; init; } = BookLevels.V06;
 
     /// <summary>Whether no partition had ever had an owner when it was opened.</summary>
     public bool IsNew { get; init; }
@@ -81,7 +82,6 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
             var store = parts.Own(Decorated(await ledgers(cancellationToken).ConfigureAwait(false)));
             check?.Invoke(store);
             var records = parts.Own(Decorated(await coordinator(cancellationToken).ConfigureAwait(false)));
-            (records as ILevelAwareCoordinator)?.Follow(BookKeys.Naming, StoredLevel.OfRecord);
             var relocated = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
             return new StoredBook(relocated, records)
             {

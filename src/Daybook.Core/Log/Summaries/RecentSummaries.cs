@@ -39,17 +39,10 @@ internal sealed class RecentSummaries
     }
 
     /// <summary>Call it for each sealed entry, in order. It keeps none of the bytes.</summary>
-    /// <param name="entry">The entry.</param>
-    /// <param name="isWanted">False while the journal's level has no summaries. Once true, it must stay so.</param>
-    public void Offer(in JournalEntry entry, bool isWanted)
+    public void Offer(in JournalEntry entry)
     {
         lock (_lock)
-        {
-            if (isWanted)
-                _builder.Add(entry);
-            else
-                _from = entry.Frame.Next;
-        }
+            _builder.Add(entry);
     }
 
     /// <summary>Some ranges, beginning with the one that has an offset; null if none has.</summary>

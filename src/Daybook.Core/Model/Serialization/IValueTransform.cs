@@ -70,9 +70,6 @@ internal readonly ref struct DecidedCommand
 
     public required Decision Decision { get; init; }
 
-    /// <summary>The level at which its record is written.</summary>
-    public required Version Level { get; init; }
-
     /// <summary>The serialized result, if there is one.</summary>
     public required EventData? Result { get; init; }
 

@@ -44,7 +44,7 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time, string? t
                 .OrderBy(stream => stream.Stream, StringComparer.Ordinal));
             (partition, place) = page.Next == default ? (partition + 1, default) : (partition, page.Next);
             if (tenant is not null && place.After is { } last)
-                place = new ListCursor(0, TenantRange.After(TenantScope.Named(tenant), last));
+                place = new ListCursor(TenantRange.After(TenantScope.Named(tenant), last));
         }
         return new FoundStreams(found, null);
     }
@@ -67,12 +67,11 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time, string? t
     }
 
     private static string TextOf(int partition, ListCursor place) => string.Create(CultureInfo.InvariantCulture,
-        $"{partition}.{place.Place}{(place.After is { } name ? $".{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}" : "")}");
+        $"{partition}.0{(place.After is { } name ? $".{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}" : "")}");
 
     private static (int Partition, ListCursor Place) PlaceOf(string? from) =>
-        from?.Split('.') is [var partition, var place, .. var rest]
+        from?.Split('.') is [var partition, _, .. var rest]
             && int.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out var p)
-            && int.TryParse(place, NumberStyles.None, CultureInfo.InvariantCulture, out var n)
-            ? (p, new(n, rest is [var name] && Base64Url.IsValid(name) ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(name)) : null))
+            ? (p, new(rest is [var name] && Base64Url.IsValid(name) ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(name)) : null))
             : default;
 }

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
@@ -242,10 +241,10 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         {
             Command = request.Command, Decision = decision, Result = (EventData?)request.Result, Targets = targets, States = states,
             Events = decision.IsRejected ? [] : verdict.Writes.SelectMany(static write => write.Events),
-            Level = context.Batches.Level, Options = request.Options,
+            Options = request.Options,
         };
         var transform = context.Model.Codec.Transform;
-        if (request.Options.Receipt is { } receipt && decided.Level >= BookLevels.V05)
+        if (request.Options.Receipt is { } receipt)
             request.SealedReceipt = transform.SealReceipt(decided, decision.IsRejected ? receipt with { Address = null } : receipt);
         var recorded = transform.SealOutcome(decided);
         return recorded is null ? verdict

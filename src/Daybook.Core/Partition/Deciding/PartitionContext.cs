@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -19,10 +18,10 @@ internal sealed class PartitionContext
         (_ownership, State, Model, Limits, Watch) = (ownership, state, model, limits, watch);
         Cache = new StateCache(limits.CachedStates, state.Streams, limits.StatesOnProbation);
         Locks = new LockTable(Id, Cache);
-        Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
+        Batches = new BatchQueue(ownership.Ledger, ownership.Next);
         Outbox = new Outbox(ownership, Batches, limits);
         History = new CommandHistory(this);
-        Guard = ownership.Ids is { } ids ? new IdGuard(ids, ownership.Epoch, Batches) : null;
+        Guard = ownership.Ids is { } ids ? new IdGuard(ids, ownership.Epoch) : null;
     }
 
     public PartitionId Id => _ownership.Id;
@@ -165,9 +164,6 @@ internal sealed class PartitionContext
 internal readonly record struct Ownership(
     PartitionId Id, PartitionMap Map, Epoch Epoch, LedgerId Ledger, JournalOffset Next, Func<PartitionId, bool> SharesOrder)
 {
-    /// <summary>The level of the journal at the takeover.</summary>
-    public Version Level { get; init; } = BookLevels.V02;
-
     /// <summary>Whether the store takes entries that are <see cref="Batch.IsDeferred"/>.</summary>
     public bool CanDefer { get; init; }
 

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
@@ -204,9 +203,7 @@ internal sealed class Recorder(PartitionContext context)
         var header = request.Header(time, context.Model.Codec.Transforms ? null : request.Result);
         if (ReceiptOf(request) is { } receipt)
             header = header with { Receipt = request.SealedReceipt ?? (receipt with { Address = null }).Text };
-        return context.Batches.Level >= BookLevels.V03
-            ? RejectionHeaders.Add(header, request.Name, streams)
-            : RejectionHeaders.Remove(header);
+        return RejectionHeaders.Add(header, request.Name, streams);
     }
 
     private CommandHeader HeaderOf(WriteRequest request, long time, object? result) => ReceiptOf(request) is { } receipt
@@ -215,7 +212,7 @@ internal sealed class Recorder(PartitionContext context)
 
     /// <summary>What may be recorded of a receipt without encryption.</summary>
     private RequestReceipt? ReceiptOf(WriteRequest request) =>
-        request.Options.Receipt is not { } receipt || context.Batches.Level < BookLevels.V05 ? null
+        request.Options.Receipt is not { } receipt ? null
         : receipt.Privacy == RequestPrivacy.Marked && context.Model.Codec.Transforms ? RequestReceipt.Blank
         : receipt;
 

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -109,8 +108,6 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         {
             if (state is null && request.Model.Conventions.Deletions is null && !context.Tombstones.Has(head.Name))
                 throw new DaybookException(ErrorCode.InvalidArgument, "its events make no state");
-            if (state is null && context.Batches.Level < BookLevels.V06)
-                throw new DaybookException(ErrorCode.InvalidArgument, "its state is deleted. Finalize the upgrade to 0.6.0 first");
             context.Cache.Warm(head);
             recorder.Snapshot(head, request.Model, state);
             context.Outbox.ReplyWhenDurable(request, head.Snapshot);

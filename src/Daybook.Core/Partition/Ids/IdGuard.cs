@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -7,8 +6,7 @@ namespace Daybook.Core.Partition;
 /// <summary>Keeps a partition's machine from recording an id that another partition has (invariant J5).</summary>
 /// <param name="ids">The partition in the directory.</param>
 /// <param name="epoch">That of its owner.</param>
-/// <param name="batches">Has the level of the journal.</param>
-internal sealed class IdGuard(PartitionIds ids, Epoch epoch, BatchQueue batches)
+internal sealed class IdGuard(PartitionIds ids, Epoch epoch)
 {
     private readonly IdDirectory _directory = ids.Directory;
 
@@ -102,11 +100,10 @@ internal sealed class IdGuard(PartitionIds ids, Epoch epoch, BatchQueue batches)
         return !_directory.IsSpread || IsCheckedInCluster(request);
     }
 
-    /// <summary>Earlier releases do not respond to surveys. A tenant that is placed as a group has all its ids in one partition.</summary>
+    /// <summary>A tenant that is placed as a group has all its ids in one partition.</summary>
     private bool IsCheckedInCluster(WriteRequest request) =>
         (_directory.Scope == CommandIdScope.Book
             || (_directory.Scope == CommandIdScope.Automatic && (request.NeedsClearance || request.Options.IsRebuilt)))
-        && batches.Level >= BookLevels.V05
         && (_directory.Map.Rule.IsSpread || _directory.Map.OfGroup(TenantScope.Of(request.Options)) is null);
 
     private IdQuery QueryOf(WriteRequest request) => new(request.Id, request.CausedAt, ids.Partition);

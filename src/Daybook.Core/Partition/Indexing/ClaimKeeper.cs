@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 
@@ -34,10 +33,7 @@ internal sealed class ClaimKeeper(PartitionContext context, Recorder recorder)
         return hasAllSince && (latest is null || latest == read.Record);
     }
 
-    private DaybookException? Refusal() =>
-        context.Batches.Level < BookLevels.V06 ? PartitionErrors.NotRaised(context.Id)
-        : context.History.HasRoom ? null
-        : PartitionErrors.IndexLags(context.Id);
+    private DaybookException? Refusal() => context.History.HasRoom ? null : PartitionErrors.IndexLags(context.Id);
 
     private void Record(ClaimRequest request, Claimant claimant)
     {

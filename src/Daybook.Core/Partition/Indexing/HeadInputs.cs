@@ -8,9 +8,6 @@ namespace Daybook.Core.Partition;
 internal sealed class FlushRequest(bool isOptional) : Request<HeadFlush?>
 {
     public bool IsOptional => isOptional;
-
-    /// <summary>Whether a conversion has more heads left.</summary>
-    public bool HasMore { get; set; }
 }
 
 /// <summary>The index of heads has other runs.</summary>
@@ -35,21 +32,13 @@ internal sealed class PlacesRequest(string stream) : Request<List<(long Version,
 /// <summary>Asks for the heads of a page that the runs do not have as they are now. Answered once they are durable.</summary>
 /// <param name="prefix">What their names begin with.</param>
 /// <param name="from">Where the page begins.</param>
-internal sealed class ListRequest(string prefix, ListCursor from) : Request<HeadPage>
+internal sealed class ListRequest(string prefix, ListCursor from) : Request<List<NamedHead>>
 {
     public NameRange Range { get; init; } = new(prefix, from.After);
-
-    public ListCursor From => from;
 
     protected override RequestClass Class => RequestClass.Application;
 }
 
 /// <summary>Where a listing of a partition's streams continues. The default value is its beginning, and stands for its end too.</summary>
-/// <param name="Place">Below level 0.3.0, the next place in the owner's table.</param>
-/// <param name="After">From that level on, the last name so far. It holds for any owner.</param>
-internal readonly record struct ListCursor(int Place, string? After);
-
-/// <summary>Some streams with events.</summary>
-/// <param name="Streams">The streams.</param>
-/// <param name="Next">Where the next page begins; null if that depends on the runs.</param>
-internal sealed record HeadPage(List<NamedHead> Streams, ListCursor? Next);
+/// <param name="After">The last name so far. It holds for any owner.</param>
+internal readonly record struct ListCursor(string? After);

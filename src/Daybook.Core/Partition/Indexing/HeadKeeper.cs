@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 
@@ -18,38 +17,23 @@ internal sealed class HeadKeeper(PartitionContext context)
 
     private readonly StreamTable _table = context.State.Streams;
     private readonly Queue<WriteRequest> _held = [];
-    private int _converted;
-    private int _toConvert;
     private bool _isFailing;
 
     public IEnumerable<Request> Held => _held;
 
     /// <summary>Whether a flush should begin.</summary>
-    public bool IsDue => _converted < _toConvert || _table.Changes.IsDue;
+    public bool IsDue => _table.Changes.IsDue;
 
     /// <summary>A deferred entry leaves only with a later one, so commands must not wait for it.</summary>
     private bool AppendsLag => context.Batches.BytesInFlight > context.Limits.UnwrittenBytes && !context.Batches.Pending[^1].IsDeferred;
 
-    /// <summary>Begins to move the heads into runs if the journal's level allows it, a slice with each flush.</summary>
-    public void Convert()
-    {
-        if (!_table.IsTracked && context.Batches.Level >= BookLevels.V03)
-            (_table.Changes.Limit, _toConvert) = (context.Limits.DirtyHeads, _table.Places);
-    }
-
     /// <summary>Adopts the present limit of dirty heads.</summary>
-    public void Resize()
-    {
-        if (_table.IsTracked)
-            _table.Resize(context.Limits.DirtyHeads);
-    }
+    public void Resize() => _table.Resize(context.Limits.DirtyHeads);
 
-    /// <summary>Frees the places of heads that have left, unless the heads are still being converted by their places.</summary>
-    public void Compact()
-    {
-        if (_table.IsTracked && _converted >= _toConvert)
-            _table.Compact();
-    }
+    /// <summary>Frees the places of heads that have left.</summary>
+    public void Compact() => _table.Compact();
+
+    public void List(ListRequest request) => context.Outbox.ReplyWhenDurable(request, _table.Unstored(request.Range));
 
     /// <summary>Keeps a new command for later, or refuses it, if there are too many dirty heads or unwritten bytes.</summary>
     public bool Holds(WriteRequest write)
@@ -71,15 +55,10 @@ internal sealed class HeadKeeper(PartitionContext context)
 
     public void Capture(FlushRequest request)
     {
-        if (!_table.IsTracked || (request.IsOptional && !IsDue))
-        {
+        if (request.IsOptional && !IsDue)
             context.Outbox.Reply(request, null);
-            return;
-        }
-        if (_converted < _toConvert && !_isFailing)
-            ConvertSlice();
-        request.HasMore = _converted < _toConvert;
-        context.Outbox.ReplyWhenDurable(request, new HeadFlush(_table, request.HasMore ? default : context.Batches.Open.Entry.Next));
+        else
+            context.Outbox.ReplyWhenDurable(request, new HeadFlush(_table, context.Batches.Open.Entry.Next));
     }
 
     public void Adopt(HeadsChanged changed)
@@ -106,43 +85,9 @@ internal sealed class HeadKeeper(PartitionContext context)
 
     public void Find(MilestonesRequest request)
     {
-        var head = _table.Find(request.Stream);
-        if (!_table.IsTracked || head?.Change == HeadChanges.Untracked)
-            context.Outbox.Reply(request, null);
-        else if (head is not null && _table.Changes.Capture().MilestonesOf(head.Change) is [_, ..] noted)
+        if (_table.Find(request.Stream) is { } head && _table.Changes.Capture().MilestonesOf(head.Change) is [_, ..] noted)
             context.Outbox.ReplyWhenDurable(request, noted);
         else
             context.Outbox.Reply(request, []);
-    }
-
-    public void List(ListRequest request)
-    {
-        var (range, place) = (request.Range, request.From.Place);
-        if (_table.IsTracked ? place > 0 : range.After is not null)
-            context.Outbox.Fail(request, PartitionErrors.ListedDuringUpgrade(context.Id));
-        else
-            context.Outbox.ReplyWhenDurable(request, _table.IsTracked ? new HeadPage(_table.Unstored(range), null) : Slice(range, place));
-    }
-
-    private HeadPage Slice(NameRange range, int place)
-    {
-        var streams = new List<NamedHead>();
-        foreach (var head in _table.Slice(Math.Min(place, _table.Places), range.Most))
-        {
-            if (head is { Version: > 0 } && range.Includes(head.Name))
-                streams.Add(new NamedHead(head.Name, head.Stored));
-        }
-        return new HeadPage(streams, place + range.Most < _table.Places ? new ListCursor(place + range.Most, null) : default(ListCursor));
-    }
-
-    private void ConvertSlice()
-    {
-        var slice = _table.Slice(_converted, Math.Min(context.Limits.DirtyHeads, _toConvert - _converted));
-        _converted += slice.Length;
-        foreach (var head in slice)
-        {
-            if (head is { Change: HeadChanges.Untracked, IsEmpty: false })
-                _table.Changes.Add(head);
-        }
     }
 }

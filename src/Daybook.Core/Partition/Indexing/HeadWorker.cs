@@ -109,8 +109,8 @@ internal sealed partial class HeadWorker : IDisposable
     /// <returns>The <see cref="HeadIndex.End"/>.</returns>
     public async ValueTask<JournalOffset> FlushAsync()
     {
-        for (var hasMore = true; hasMore; _merges.Wake())
-            hasMore = await FlushAsync(isOptional: false, _ended.Token).ConfigureAwait(false);
+        await FlushAsync(isOptional: false, _ended.Token).ConfigureAwait(false);
+        _merges.Wake();
         return Indexer.End;
     }
 
@@ -161,15 +161,14 @@ internal sealed partial class HeadWorker : IDisposable
     /// <summary>Small merges run in this lane too, so that flushes cannot outrun them.</summary>
     private async ValueTask<bool> FlushIfDueAsync(CancellationToken token)
     {
-        var hasMore = await FlushAsync(isOptional: true, token).ConfigureAwait(false);
+        await FlushAsync(isOptional: true, token).ConfigureAwait(false);
         if (_merges.IsBusy)
             await MergeAsync(HeadIndexer.SmallMerge, token).ConfigureAwait(false);
         _merges.Wake();
-        return hasMore;
+        return false;
     }
 
-    /// <returns>Whether a conversion has more heads left.</returns>
-    private async ValueTask<bool> FlushAsync(bool isOptional, CancellationToken token)
+    private async ValueTask FlushAsync(bool isOptional, CancellationToken token)
     {
         var request = new FlushRequest(isOptional);
         try
@@ -177,13 +176,12 @@ internal sealed partial class HeadWorker : IDisposable
             using var turn = await _flushing.EnterAsync(token).ConfigureAwait(false);
             _owner!.Post(request);
             if (await request.Task.ConfigureAwait(false) is not { } flush)
-                return false;
+                return;
             await States.AddAsync(flush).ConfigureAwait(false);
             await Indexer.WriteAsync(flush, token).ConfigureAwait(false);
             Publish(flush.Last);
             if (!States.HasHung)
                 flush.Recycle();
-            return request.HasMore;
         }
         catch (OperationCanceledException)
         {

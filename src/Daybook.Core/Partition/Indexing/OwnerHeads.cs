@@ -18,12 +18,10 @@ internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post, Stream
     public async ValueTask<(List<NamedHead> Streams, ListCursor Next)> ListAsync(ListRequest request, CancellationToken cancellationToken)
     {
         post(request);
-        var (newer, next) = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
-        if (next is { } place)
-            return (newer, place);
+        var newer = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
         var streams = await worker.ReadAsync(newer, (runs, heads, token) => runs.ListAsync(request.Range, heads, token), cancellationToken)
             .ConfigureAwait(false);
-        var after = streams.Count < request.Range.Most ? default : new ListCursor(0, streams[^1].Name);
+        var after = streams.Count < request.Range.Most ? default : new ListCursor(streams[^1].Name);
         streams.RemoveAll(stream => gate.Hides(stream.Name) || tombstones.Has(stream.Name));
         return (streams, after);
     }

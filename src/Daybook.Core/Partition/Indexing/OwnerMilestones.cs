@@ -14,8 +14,7 @@ internal sealed class OwnerMilestones(HeadWorker worker, Action<Request> post) :
     {
         var request = new MilestonesRequest(stream);
         post(request);
-        if (await request.AnswerAsync(cancellationToken).ConfigureAwait(false) is not { } noted)
-            return null;
+        var noted = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
         var recent = Milestone.Complete(noted, noted.Exists(each => each.IsPartial)
             ? (await worker.FindAsync([stream], cancellationToken).ConfigureAwait(false))[0]
             : default);
@@ -34,9 +33,8 @@ internal sealed class OwnerMilestones(HeadWorker worker, Action<Request> post) :
     }
 }
 
-/// <summary>Asks for the milestones of a stream that no run has yet, newest first; null if the partition has no index. Answered once they
-/// are durable.</summary>
-internal sealed class MilestonesRequest(string stream) : Request<List<Milestone>?>
+/// <summary>Asks for the milestones of a stream that no run has yet, newest first. Answered once they are durable.</summary>
+internal sealed class MilestonesRequest(string stream) : Request<List<Milestone>>
 {
     public string Stream => stream;
 }

@@ -23,12 +23,6 @@ internal sealed class LedgerChanged(LedgerId ledger) : PartitionInput
     public LedgerId Ledger { get; } = ledger;
 }
 
-/// <summary>The manifest has a higher level, so entries may use its formats.</summary>
-internal sealed class LevelRaised(Version level) : PartitionInput
-{
-    public Version Level { get; } = level;
-}
-
 /// <summary>A head was looked up and its state folded, or that has failed.</summary>
 internal sealed class StateLoaded(StreamHead head, AggregateModel? model, object? state, DaybookException? error) : PartitionInput
 {

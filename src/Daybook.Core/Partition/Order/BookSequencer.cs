@@ -24,9 +24,9 @@ internal sealed class BookSequencer(SequenceClock clock, PartitionMap map, Sched
         if (book.Lease is null)
             return;
         using var turn = await _beginning.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (book.Lease != _book && clock.Now is { IsStored: true } now)
+        if (book.Lease != _book)
         {
-            var era = now.Era;
+            var era = clock.Now.Era;
             foreach (var some in map.All.Chunk(16))
                 era = (await Task.WhenAll(some.Select(EraOfAsync)).ConfigureAwait(false)).Append(era).Max();
             clock.MovePast(SequenceNumber.EndOf(era));

@@ -74,8 +74,7 @@ internal sealed class JournalSequencer(BookSequencer book, Journal journal, Part
             DropDurable();
             _inFlight.Enqueue((entry.First, journal.LastNumber = book.Clock.Next()));
         }
-        if (journal.LastNumber.IsStored)
-            entry.Number(journal.Epoch, new NumberRun(0, journal.LastNumber));
+        entry.Number(journal.Epoch, new NumberRun(0, journal.LastNumber));
         return batch.IsDeferred && journal.Deferring is { } deferring
             ? deferring.AppendDeferredAsync(entry.Bytes)
             : journal.AppendAsync(entry.Bytes);

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 
@@ -23,9 +22,6 @@ internal sealed class BatchQueue
     /// <summary>Records are written here.</summary>
     public Batch Open { get; private set; }
 
-    /// <summary>The level in the journal's manifest, which decides the format of entries.</summary>
-    public Version Level { get; set; } = BookLevels.V02;
-
     public int InFlight => _inFlight.Count;
 
     public long BytesInFlight { get; private set; }
@@ -46,7 +42,7 @@ internal sealed class BatchQueue
     public Batch Seal(Epoch epoch)
     {
         var batch = Open;
-        batch.Entry.Seal(epoch, Level);
+        batch.Entry.SealRecords(epoch);
         _inFlight.Add(batch);
         BytesInFlight += batch.SealedBytes = batch.Entry.Bytes.Length;
         LedgerBytes += batch.Entry.Bytes.Length;

@@ -6,14 +6,11 @@ namespace Daybook.Core.Partition;
 /// durable.</summary>
 /// <param name="capture">What was begun; null to begin.</param>
 /// <param name="ledger">The ledger that it goes to.</param>
-/// <param name="streams">The most streams in this slice.</param>
-internal sealed class CaptureRequest(RecoveryPointCapture? capture, LedgerId ledger, int streams) : Request<CapturedSlice>
+internal sealed class CaptureRequest(RecoveryPointCapture? capture, LedgerId ledger) : Request<CapturedSlice>
 {
     public RecoveryPointCapture? Capture { get; } = capture;
 
     public LedgerId Ledger { get; } = ledger;
-
-    public int Streams { get; } = streams;
 }
 
 /// <summary>A slice of a recovery point.</summary>

@@ -10,12 +10,7 @@ internal sealed class Maintenance(PartitionContext context)
     {
         context.NoteFormat(); // the state already shows the records of the open entry
         var capture = request.Capture ?? new RecoveryPointCapture(context.State, context.Batches.Open.Entry.Next, request.Ledger);
-        if (capture.IsOutdated)
-        {
-            context.Outbox.Fail(request, new DaybookException(ErrorCode.Unavailable, "The level was raised while it was taken."));
-            return;
-        }
-        var slice = new CapturedSlice(capture, capture.Next(request.Streams, context.Epoch));
+        var slice = new CapturedSlice(capture, capture.Next(context.Epoch));
         if (slice.Entry is null)
             context.Outbox.ReplyWhenDurable(request, slice);
         else

@@ -88,17 +88,10 @@ internal static class PartitionErrors
         code, $"Ledger {ledger} of the stream index of partition {partition} is damaged or lost, and cannot be rebuilt because " +
         $"{reason}. Restore the book from a backup. The read failed with: {ExceptionText.Of(why)}", why);
 
-    public static DaybookException ListedDuringUpgrade(PartitionId partition) => new(ErrorCode.NotOwner,
-        $"The level of partition {partition} was raised while its streams were being listed; list them again.");
-
     /// <summary>For a request whose id may be in a part of the index that cannot be read.</summary>
     public static DaybookException IndexUnreadable(PartitionId partition, Exception why) => new(ErrorCode.Unavailable,
         $"Partition {partition} cannot read its command index, so it cannot tell whether the id was used before. This attempt wrote " +
         $"nothing; send again with the same id. The read failed with: {ExceptionText.Of(why)}", why);
-
-    /// <summary>For a claim that reaches its home before the journal has followed the book to its level.</summary>
-    public static DaybookException NotRaised(PartitionId partition) => new(ErrorCode.NotOwner,
-        $"Partition {partition} has not reached the level of the book yet. Try again; nothing was written.");
 
     /// <summary>For a question that only a later owner can answer.</summary>
     public static DaybookException Superseded(PartitionId partition) => new(ErrorCode.NotOwner,

@@ -221,7 +221,7 @@ internal sealed partial class PartitionHost(
     }
 
     private PartitionStandby NewStandby(StoredBook book) =>
-        new(new JournalFollower(book, IdentityIn(book), () => NewRecovery(book)), services.Scheduler, services.Time)
+        new(new JournalFollower(book, IdentityIn(book), NewRecovery), services.Scheduler, services.Time)
         {
             CaughtUp = CaughtUp, Failed = FollowingFailed,
         };
@@ -371,14 +371,13 @@ internal sealed partial class PartitionHost(
     private JournalIdentity IdentityIn(StoredBook book) =>
         new(book.Id, services.Map.Count, id)
         {
-            PreviewNames = book.Naming.HasPreviewNames, Level = book.Level > BookLevels.V02 ? book.Level : null,
-            Placement = services.Map.Rule,
+            PreviewNames = book.Naming.HasPreviewNames, Level = book.Level, Placement = services.Map.Rule,
         };
 
-    private PartitionRecovery NewRecovery(StoredBook book)
+    private PartitionRecovery NewRecovery()
     {
         var (shares, limits) = services.Memory.ForReplay;
-        return new(shares.CommandWindow, e => RecoveryPointWriter.LogFailed(_logger, id, e), limits.DirtyHeads) { Level = book.Level };
+        return new(shares.CommandWindow, e => RecoveryPointWriter.LogFailed(_logger, id, e), limits.DirtyHeads);
     }
 
     /// <summary>A ledger that cannot be closed soon is left to the next owner, which recovers it.</summary>

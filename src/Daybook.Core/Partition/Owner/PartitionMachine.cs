@@ -211,10 +211,9 @@ internal sealed class PartitionMachine
             case PeerDown down: _coordinator.PeerDown(down.Peer, down.Ended); _participant.PeerDown(down.Peer, down.Ended); break;
             case LedgerAged: _roll.Begin(); break;
             case LedgerChanged changed: Continue(changed.Ledger); break;
-            case LevelRaised raised: _context.Batches.Level = raised.Level; _heads.Convert(); break;
             case ModelChanged changed: _context.Adopt(changed.Model); _decider.Forget(); break;
             case DependencyChanged: _context.Cache.Invalidate(); break;
-            case OwnershipBegan: _heads.Convert(); _participant.Start(); _coordinator.Start(); break;
+            case OwnershipBegan: _participant.Start(); _coordinator.Start(); break;
             case Tick: break;
             default: throw new InvalidOperationException($"No step for {input.GetType().Name}.");
         }

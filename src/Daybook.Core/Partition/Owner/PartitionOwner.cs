@@ -60,7 +60,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
             _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers)
         {
-            Level = journal.Manifest.WritesAt, CanDefer = journal.Deferring is not null, Ids = ids,
+            CanDefer = journal.Deferring is not null, Ids = ids,
         };
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
@@ -160,7 +160,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <summary>Takes the next recovery point early if that saves the next opening enough. Otherwise it stores the dirty heads, whose
     /// states the next owner would have to fold.</summary>
     public Task PrepareToCloseAsync() =>
-        _recoveryPoints.IsDueAtClose(Feed.Head, _changes.Limit > 0 ? _window.Count : null) ? PrepareToLeaveAsync().AsTask()
+        _recoveryPoints.IsDueAtClose(Feed.Head, _window.Count) ? PrepareToLeaveAsync().AsTask()
         : _changes.Added - _changes.Released < RecoveryPointWriter.FewAtClose ? Summaries.LeaveAsync()
         : Task.WhenAny(
             Task.WhenAll(Heads.TryFlushAsync(), Summaries.LeaveAsync()),

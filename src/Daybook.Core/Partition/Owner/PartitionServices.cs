@@ -26,11 +26,8 @@ internal sealed record PartitionServices
     /// <summary>Why the store has stopped the book, with the remedy; null while it has not.</summary>
     public Func<DaybookException?> Stop { get; init; } = () => null;
 
-    /// <inheritdoc cref="SequenceClock.HasLevel"/>
-    public Func<bool> IsSequenced { get; init; } = static () => false;
-
     public BookSequencer Sequencer => _sequencer ?? LazyInitializer.EnsureInitialized(
-        ref _sequencer, () => new(new SequenceClock(Time, Ownership.IsWhole) { HasLevel = IsSequenced }, Map, Scheduler));
+        ref _sequencer, () => new(new SequenceClock(Time, Ownership.IsWhole), Map, Scheduler));
 
     public required BookClosing Closing { get; init; }
 

@@ -56,7 +56,7 @@ internal sealed partial class RecoveryPointWriter(
         },
         StepAsync, ended);
 
-    private long Every => Math.Min(limits.RecoveryPointEvery, journal.Manifest.Level is null ? long.MaxValue : SmallEvery);
+    private long Every => Math.Min(limits.RecoveryPointEvery, SmallEvery);
 
     /// <summary>It differs by partition. Points that are all written at once would stall commands, and would fill segments of the
     /// embedded store that have to be compacted soon after.</summary>
@@ -64,8 +64,8 @@ internal sealed partial class RecoveryPointWriter(
 
     /// <summary>Whether a book that is being closed should wait for one. One that is still being written does not count yet.</summary>
     /// <param name="head">The end of the journal.</param>
-    /// <param name="commands">How many commands it would have; null if it would have all heads too.</param>
-    public bool IsDueAtClose(JournalOffset head, int? commands) => head.Value - journal.Manifest.ReplayStart.Value is var records
+    /// <param name="commands">How many commands it would have.</param>
+    public bool IsDueAtClose(JournalOffset head, int commands) => head.Value - journal.Manifest.ReplayStart.Value is var records
         && (records >= Math.Max(limits.RecoveryPointEvery / 2, limits.LeastRecordsForClosingPoint)
             || (records >= FewAtClose && records >= commands / CommandsPerRecord));
 
@@ -143,7 +143,7 @@ internal sealed partial class RecoveryPointWriter(
 
     private ValueTask<CapturedSlice> CaptureAsync(RecoveryPointCapture? capture, LedgerId ledger)
     {
-        var request = new CaptureRequest(capture, ledger, RecoveryPointCapture.StreamsPerSlice);
+        var request = new CaptureRequest(capture, ledger);
         post(request);
         Job.Progress.Heartbeat();
         return request.Task;

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
@@ -8,7 +7,7 @@ namespace Daybook.Core.Partition;
 
 /// <summary>
 /// Keeps the summaries of one ownership up to date in the background: it stores those of new entries, fills gaps, and deletes what is
-/// useless. Nothing waits for it, and it does nothing below level 0.3.0.
+/// useless. Nothing waits for it.
 /// </summary>
 internal sealed partial class SummaryWorker
 {
@@ -51,17 +50,15 @@ internal sealed partial class SummaryWorker
 
     public bool IsRunning => _storing.IsBusy || _filling.IsBusy;
 
-    private bool HasLevel => _owner.Journal.Manifest.WritesAt >= BookLevels.V03;
-
     private long Records => _owner.Feed.Head.Value - _owner.Journal.Manifest.Start.Value;
 
-    private bool IsWorthwhile => HasLevel && (Records >= _limits.LeastRecords || Source.Stored.Count > 0);
+    private bool IsWorthwhile => Records >= _limits.LeastRecords || Source.Stored.Count > 0;
 
     private bool IsDue => _recent.IsFull || (IsWorthwhile && _recent.Extent is var (from, bytes) && bytes > 0 && IsLongTail(from));
 
     /// <summary>Call it for each sealed entry, in order.</summary>
     public void Offer(EntryBuilder entry) => _recent.Offer(
-        new JournalEntry(entry.Ledger, entry.Entry, new EntryFrame(default, entry.First, entry.Count), entry.Bytes), HasLevel);
+        new JournalEntry(entry.Ledger, entry.Entry, new EntryFrame(default, entry.First, entry.Count), entry.Bytes));
 
     public void EndTurn()
     {

@@ -36,9 +36,6 @@ internal sealed class JournalLevelStep : UpgradeStep
         try
         {
             await LogAsync(owner.Id, context, () => owner.Journal.RaiseAsync(next, token)).ConfigureAwait(false);
-            owner.Post(new LevelRaised(next));
-            if (next >= BookLevels.V05)
-                await owner.Sequencer.ReserveAsync(SequenceNumber.First).ConfigureAwait(false);
             return next < BookLevels.Newest ? NextRun.Now : NextRun.Done;
         }
         catch (Exception e) when (!owner.Ended.IsCancellationRequested) // the manifest is in doubt, so the next owner continues

@@ -19,7 +19,7 @@ internal sealed class CeilingProcess
     {
         _ledgers = ledgers;
         _coordinator = coordinator;
-        Clock = new SequenceClock(Time, isSole: false) { HasLevel = () => true };
+        Clock = new SequenceClock(Time, isSole: false);
         _ceilings = new ProcessCeilings(Clock, Scheduler.ThreadPool);
     }
 
@@ -27,10 +27,10 @@ internal sealed class CeilingProcess
 
     public SequenceClock Clock { get; }
 
-    public async Task<Ownership> TakeOverAsync(int number, Version? level = null)
+    public async Task<Ownership> TakeOverAsync(int number)
     {
         var partition = new PartitionId(number);
-        var identity = new JournalIdentity(Guid.Empty, Partitions, partition) { Level = level ?? BookLevels.V06 };
+        var identity = new JournalIdentity(Guid.Empty, Partitions, partition) { Level = BookLevels.Newest };
         var takeover = new JournalTakeover(_ledgers, _coordinator, identity, Scheduler.ThreadPool)
         {
             Ceilings = _ceilings.Records,

@@ -55,24 +55,12 @@ public sealed class SharedCeilingTests
         };
     }
 
-    [Theory, InlineData("0.6.0", 1), InlineData("0.5.0", 64)]
-    public async Task Process_raises_one_ceiling_for_all_partitions_from_its_level_on(string level, int writes)
-    {
-        var process = NewProcess();
-        var owners = await Task.WhenAll(Enumerable.Range(0, 64).Select(number => process.TakeOverAsync(number, new(level))));
-
-        Assert.Equal(writes, await CountWritesOfPromisesAsync(owners));
-    }
-
     [Fact]
-    public async Task Journal_that_is_raised_to_the_level_shares_the_ceiling_after_one_write_of_its_own()
+    public async Task Process_raises_one_ceiling_for_all_partitions()
     {
         var process = NewProcess();
-        var owners = await Task.WhenAll(Enumerable.Range(0, 8).Select(number => process.TakeOverAsync(number, BookLevels.V05)));
-        foreach (var owner in owners)
-            await owner.Journal.RaiseAsync(BookLevels.V06, default);
+        var owners = await Task.WhenAll(Enumerable.Range(0, 64).Select(process.TakeOverAsync));
 
-        Assert.Equal(8, await CountWritesOfPromisesAsync(owners));
         Assert.Equal(1, await CountWritesOfPromisesAsync(owners));
     }
 

@@ -14,7 +14,7 @@ public sealed class EmittedOrderTests
     [Theory, InlineData(1), InlineData(3)]
     public async Task Local_and_remote_readers_get_the_emitted_order(int partitions)
     {
-        await using var book = await OpenAsync(partitions, BookLevels.V05);
+        await using var book = await OpenAsync(partitions);
         var (random, keys) = (new Random(1), "abcdefgh".ToCharArray());
         await Task.WhenAll(Enumerable.Range(0, 100).Select(_ =>
         {
@@ -36,30 +36,26 @@ public sealed class EmittedOrderTests
     }
 
     [Theory]
-    [InlineData("0.5.0", "aab", "aab", "")]
-    [InlineData("0.5.0", "bab", "bab", "010002")]
-    [InlineData("0.4.0", "bab", "abb", "")]
-    public async Task Ranks_are_stored_only_if_needed_and_allowed(string level, string emitted, string read, string ranks)
+    [InlineData("aab", "")]
+    [InlineData("bab", "010002")]
+    public async Task Ranks_are_stored_only_if_needed(string emitted, string ranks)
     {
-        await using var book = await OpenAsync(1, new Version(level));
+        await using var book = await OpenAsync(1);
 
         var outcome = await SendAsync(book, new("b", "a", "c", emitted));
 
         var journal = await new StoredBook(_ledgers, _records).ReadJournalAsync(default, default);
         var entry = await journal!.Reader.ReadAsync(outcome.Position.Offset, outcome.Position.Offset.Plus(1), default).FirstAsync();
         Assert.EndsWith($"327D{ranks}", Convert.ToHexString(entry.RecordAt(outcome.Position.Offset).Body), StringComparison.Ordinal);
-        Assert.Equal(read, string.Concat(await book.Streams.ReadAllAsync().Select(e => e.Recorded.Stream.Key).ToListAsync()));
+        Assert.Equal(emitted, string.Concat(await book.Streams.ReadAllAsync().Select(e => e.Recorded.Stream.Key).ToListAsync()));
     }
 
     private static async Task<Outcome.Accepted> SendAsync(Book book, Deal deal) =>
         Assert.IsType<Outcome.Accepted>(await book.SendAsync(deal, new CommandId(Guid.NewGuid())));
 
-    private async Task<Book> OpenAsync(int partitions, Version level)
-    {
-        await _records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(level)));
-        return await new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_records)).AddHandlers(typeof(Dealer))
+    private ValueTask<Book> OpenAsync(int partitions) =>
+        new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_records)).AddHandlers(typeof(Dealer))
             .Configure(o => o.Partitions = partitions).OpenAsync();
-    }
 
     [EventType("emitted.dealt")]
     internal sealed record Dealt(int Card);

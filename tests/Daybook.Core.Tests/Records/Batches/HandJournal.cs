@@ -105,9 +105,9 @@ internal sealed class HandJournal(Journal journal)
             {
                 var (state, offset) = (new PartitionState(1000), began ?? Next);
                 ReplayInto(state, default, offset);
-                using var capture = new RecoveryPointCapture(state, offset, writer.Id);
+                var point = new OldRecoveryPoint(state, offset);
                 ReplayInto(state, offset, Next);
-                return await capture.WriteAsync(writer, Epoch, () => default);
+                return await point.WriteAsync(writer, Epoch);
             },
             default);
         return (await (await Reader.OpenAsync(journal.Manifest.RecoveryPoint!.Ledger, default)).ReadAsync(new EntryId(0))).Data.ToArray();

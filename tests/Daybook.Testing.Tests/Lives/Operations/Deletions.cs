@@ -34,13 +34,6 @@ internal sealed class Deletions(Life life)
     {
         await FillAsync(random);
         StreamId[] streams = [new($"account/{Key}"), new($"alarm/{Key}")];
-        if (life.Expected.Level < BookLevels.V06)
-        {
-            var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await Book.Admin.DeleteAggregatesAsync(streams));
-            await Deployment.Scheduler.YieldAsync();
-            Expect("refusal", ErrorCode.InvalidArgument, refusal.Code);
-            return false;
-        }
         Expect("is found before its deletion", true, await SearchAsync() != "");
         var balance = await BalanceAsync(Partner);
         var client = new DeletionClient(Deployment.Book.Client, TenantScope.Named(s_scope.Tenant!));

@@ -9,15 +9,8 @@ internal sealed class Levels(Life life)
 {
     private Deployment Deployment => life.Deployment;
 
-    /// <summary>The level that a life begins at. Only even seeds have one that allows groups.</summary>
-    public static Version AtBirth(int seed) => (seed % 10) switch
-    {
-        0 or 2 => BookLevels.Newest,
-        4 => BookLevels.V05,
-        6 => BookLevels.V04,
-        8 => BookLevels.V03,
-        _ => BookLevels.V02,
-    };
+    /// <summary>The level that a life begins at.</summary>
+    public static Version AtBirth(int seed) => seed % 10 is 0 or 2 ? BookLevels.Newest : BookLevels.V06;
 
     /// <summary>Call it before the first process starts.</summary>
     public async Task PrepareAsync()
@@ -52,10 +45,6 @@ internal sealed class Levels(Life life)
         {
             var journal = inspection.Book.OwnerOf(status.Partition).Journal;
             inspection.Expect("level", $"of partition {status.Partition}", expected, journal.Manifest.WritesAt);
-            if (life.Expected.HasIndex || status.Head is not { } head || head <= journal.Manifest.Start)
-                continue;
-            await foreach (var entry in journal.ReadAsync(head.Plus(-1), head, default))
-                inspection.Expect("level", $"of the last entry of {status.Partition}", false, entry.Data.Span[1] == EntryFormat.Last);
         }
     }
 }

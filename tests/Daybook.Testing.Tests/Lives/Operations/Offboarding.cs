@@ -24,12 +24,6 @@ internal sealed class Offboarding(Life life)
     public async Task<bool> RunAsync(Random random, Func<string, Task<bool>> unblock)
     {
         await _guest.VisitAsync(random);
-        if (!life.Expected.HasIndex)
-        {
-            var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await Admin.DeleteTenantAsync(_guest.Name));
-            Expect("refusal", (ErrorCode.InvalidArgument, "accepted"), (refusal.Code, await _guest.KnockAsync()));
-            return false;
-        }
         await _guest.RegisterAsync();
         Expect("is found before its deletion", true, (await HoldersAsync()).Count > 0);
         if (random.Next(2) == 0 && !Deployment.Outside.HasOutage)

@@ -31,11 +31,6 @@ internal sealed class Pauses(Life life)
 
     public async Task<bool> PauseAsync(string name, Random random)
     {
-        if (Expected.Level < BookLevels.V06)
-        {
-            await ExpectRefusalAsync("upgrade finalize", () => Deployment.Book.Admin.PauseConsumerAsync(name).AsTask());
-            return false;
-        }
         life.Log.Note($"  pauses {name}");
         await life.DuringWorkAsync(random, async () =>
         {

@@ -63,10 +63,6 @@ internal sealed class Redactions(Life life)
             await Deployment.Book.Client.Redactions.StartAsync(request, () => Task.CompletedTask, default);
             return true;
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument && !life.Expected.HasIndex)
-        {
-            return false;
-        }
         finally
         {
             await Deployment.Scheduler.YieldAsync();

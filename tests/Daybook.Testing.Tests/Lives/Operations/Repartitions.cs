@@ -15,7 +15,7 @@ internal sealed class Repartitions(Life life)
         if (_left-- <= 0)
             return false;
         var before = Deployment.Site.Layout;
-        var layout = partitions is { } count ? before with { Partitions = count } : await ChooseAsync(before, random);
+        var layout = partitions is { } count ? before with { Partitions = count } : before.Changed(random);
         var site = Deployment.NewSite(random, layout);
         await life.DuringWorkAsync(random, async () =>
         {
@@ -27,24 +27,9 @@ internal sealed class Repartitions(Life life)
         life.Followers.Repartitioned();
         life.Expected.PrefixChanges += before.Groups.HasPrefixesOf(site.Layout.Groups) ? 0 : 1;
         life.Expected.Moments = [];
-        if (life.Expected.WasCopiedWithoutOrder |= life.Expected.Level < Coordination.BookLevels.V05)
-            life.Expected.History = life.Expected.History with { Sequence = [] };
         if (life.Expected.Release > 1)
             life.Expected.Orders.ForEach(orders => orders.Repartitioned());
         return true;
-    }
-
-    /// <summary>A book at the previous level must refuse a new rule, and gets a new count instead.</summary>
-    private async Task<Layout> ChooseAsync(Layout before, Random random)
-    {
-        var layout = before.Changed(random);
-        for (; !life.Expected.HasIndex && layout.Groups != before.Groups; layout = before.Changed(random))
-        {
-            var error = await Record.ExceptionAsync(() => RepartitionAsync(Deployment.NewSite(random, layout), default));
-            if (error is not DaybookException { Code: ErrorCode.InvalidArgument })
-                throw new DifferenceException([new Difference("level", $"for {layout}", "a refusal", error?.Message ?? "none")]);
-        }
-        return layout;
     }
 
     /// <returns>False if it was interrupted. The process has then crashed, and another one has opened the old book.</returns>

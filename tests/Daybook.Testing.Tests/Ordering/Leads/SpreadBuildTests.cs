@@ -16,23 +16,6 @@ public sealed class SpreadBuildTests(ITestOutputHelper output)
     [Fact, Soak]
     public void So_do_48() => LeaveAndJoin(silos: 48, partitions: 384);
 
-    [Fact]
-    public void Builds_stay_on_partition_0_below_the_level_and_spread_when_it_is_finalized()
-    {
-        var records = new LeadRecords { Level = BookLevels.V05 };
-        Run(silos: 4, partitions: 24, records, async cluster =>
-        {
-            await UntilAsync(cluster, () => cluster.Nodes.Any(node => node.Owns(default) && Choir.BuildsOf(node).Count == Builds))
-                .ConfigureAwait(false);
-            Assert.Equal((0, 0), (records.Reads, records.Writes));
-
-            await cluster.Nodes[1].Book!.Admin.FinalizeUpgradeAsync().ConfigureAwait(false);
-
-            await PlacesAsync(cluster).ConfigureAwait(false);
-            Assert.All(cluster.Nodes, node => Assert.Equal(5, Choir.BuildsOf(node).Count));
-        });
-    }
-
     private static void Run(int silos, int partitions, LeadRecords records, Func<SimulatedCluster, Task> test) =>
         SimulatedCluster.Run(1, Choir.NewBook(), test, new()
         {

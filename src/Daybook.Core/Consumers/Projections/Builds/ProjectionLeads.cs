@@ -1,37 +1,28 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
 /// <summary>
-/// The leads of a book's projections as one process knows them. With several owners, and from level 0.6.0 on, the first process that needs
+/// The leads of a book's projections as one process knows them. With several owners, the first process that needs
 /// a lead stores one. That never changes, so nothing watches the record: builds move with their partitions. Thread-safe.
 /// </summary>
 /// <param name="storage">Has the record.</param>
-/// <param name="level">The level of the book.</param>
 /// <param name="partitions">How many partitions it has.</param>
 /// <param name="isSpread">Whether several processes own partitions at the same time. A sole owner follows leads, but stores none.</param>
 /// <param name="scheduler">Runs those who wait.</param>
-internal sealed class ProjectionLeads(Opening<StoredBook> storage, CurrentLevel level, int partitions, bool isSpread, Scheduler scheduler)
+internal sealed class ProjectionLeads(Opening<StoredBook> storage, int partitions, bool isSpread, Scheduler scheduler)
 {
     private readonly AsyncLock _turn = new(scheduler);
     private volatile IReadOnlyDictionary<string, BuildLead> _stored = new Dictionary<string, BuildLead>();
 
-    public bool IsSpread => isSpread;
-
-    private bool HasLevel => level.Value >= BookLevels.V06;
-
     /// <returns>Null if it must be resolved first.</returns>
-    public BuildLead? Find(string projection) => _stored.GetValueOrDefault(projection) ?? (isSpread && HasLevel ? null : BuildLead.Default);
-
-    /// <summary>Waits until the book has the level at which leads are stored.</summary>
-    public ValueTask LevelReachedAsync(CancellationToken cancellationToken) => level.ReachedAsync(BookLevels.V06, cancellationToken);
+    public BuildLead? Find(string projection) => _stored.GetValueOrDefault(projection) ?? (isSpread ? null : BuildLead.Default);
 
     /// <summary>Whether a projection has a stored lead on another partition than the first. It stores none.</summary>
     public async ValueTask<bool> HasMovedAsync(string projection, CancellationToken cancellationToken)
     {
-        if (storage.Value is not null && HasLevel && !_stored.ContainsKey(projection))
+        if (storage.Value is not null && !_stored.ContainsKey(projection))
         {
             using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
             await ReadAsync(cancellationToken).ConfigureAwait(false);
@@ -46,10 +37,6 @@ internal sealed class ProjectionLeads(Opening<StoredBook> storage, CurrentLevel 
     public async ValueTask ResolveAsync(
         string projection, IReadOnlyDictionary<string, EventAudience> known, CancellationToken cancellationToken)
     {
-        if (isSpread && !HasLevel)
-            await level.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        if (!HasLevel)
-            return;
         using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         while (!_stored.ContainsKey(projection))
         {

@@ -61,13 +61,8 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
     public bool Fits(RunnerRole role) => role.IsOrdered == _isOrdered && role.Lead == Lead;
 
     /// <summary>Waits until a role must be replaced.</summary>
-    public Task OutdatedAsync(RunnerRole role, CancellationToken cancellationToken)
-    {
-        var changed = WaitAsync(() => role.IsOver || !Fits(role), cancellationToken).AsTask();
-        return role.Lead is { IsStored: false } && Leads.IsSpread
-            ? Task.WhenAny(changed, Leads.LevelReachedAsync(cancellationToken).AsTask()).Unwrap()
-            : changed;
-    }
+    public Task OutdatedAsync(RunnerRole role, CancellationToken cancellationToken) =>
+        WaitAsync(() => role.IsOver || !Fits(role), cancellationToken).AsTask();
 
     /// <summary>Reads the stored checkpoint, for a process without the runner.</summary>
     /// <returns>Null if the build does not follow the order, or has not started.</returns>
@@ -107,7 +102,7 @@ internal sealed class BuildOrder(IOrderedWriter writer, ProjectionRunnerContext 
     private async ValueTask AskSinkAsync(PartitionFeed feed, OrderedSource source, CancellationToken cancellationToken)
     {
         var wants = _hasChosen ? _isOrdered
-            : Rule.WantsMerge && source.IsSequenced && OrderRule.ObstacleOf(writer, source.IsSpread) is null;
+            : Rule.WantsMerge && OrderRule.ObstacleOf(writer, source.IsSpread) is null;
         _isOrdered = await writer.ChooseOrderAsync(feed.Partition, feed.Epoch, wants, cancellationToken).ConfigureAwait(false);
         _hasChosen = true;
     }

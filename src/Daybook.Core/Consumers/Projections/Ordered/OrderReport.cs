@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 
 namespace Daybook.Projections;
@@ -45,16 +44,13 @@ internal sealed class OrderReport(
     }
 
     /// <inheritdoc cref="IProjections.AcceptOrderAsync"/>
-    public async ValueTask AcceptAsync(ProjectionStatus status, Version level, CancellationToken cancellationToken)
+    public async ValueTask AcceptAsync(ProjectionStatus status, CancellationToken cancellationToken)
     {
         var label = writer.Projection.Label;
         if (!_hasStarted)
             throw new DaybookException(ErrorCode.Unavailable, $"{label} has not started yet, so its order is not known. Try again.");
         if (!LacksOrder(status))
             throw new DaybookException(ErrorCode.InvalidArgument, $"{label} has the order that it needs, so there is nothing to accept.");
-        if (level < BookLevels.V06)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The order of a build can be accepted from level {BookLevels.V06} on. Run 'daybook upgrade finalize' first.");
         await record.AcceptOrderAsync(writer.Projection, writer.Build, cancellationToken).ConfigureAwait(false);
         _isAccepted = true;
     }

@@ -191,7 +191,7 @@ internal sealed class OrderedBatches : BatchSource
     private async ValueTask<MergeRules> RulesAtAsync(OrderedCheckpoint stored, CancellationToken stop)
     {
         if (_order is null)
-            return new MergeRules { IsSequenced = _source.IsSequenced };
+            return new MergeRules { IsSequenced = true };
         _status.Mark = stored.Mark ?? new OrderMark(await _order.FirstViewAsync(Setup.Build, stop).ConfigureAwait(false));
         var left = _parked?.Partitions ?? [];
         _deviates = _seeksCommit || left.Count > 0;

@@ -28,9 +28,6 @@ internal sealed class OrderedSource(int count)
     /// <summary>Whether several processes own partitions at the same time.</summary>
     public bool IsSpread => Router is { Clock.IsSole: false };
 
-    /// <summary>Whether the book's level allows builds that follow its order.</summary>
-    public bool IsSequenced => Router is { Clock.Now.IsStored: true };
-
     /// <inheritdoc cref="PartitionRouter.FeedOf"/>
     public PartitionFeed? FeedOf(PartitionId partition) => Router?.FeedOf(partition);
 

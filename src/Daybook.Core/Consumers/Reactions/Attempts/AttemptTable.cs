@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Jobs;
 using Daybook.Scheduling;
@@ -26,8 +25,8 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
     private long _changes;
     private long _saved;
 
-    /// <summary>Whether the level of the book allows the record. Outside a book, the table is only in memory.</summary>
-    public bool IsAllowed => book?.Level.Value >= BookLevels.V03;
+    /// <summary>Outside a book, the table is only in memory.</summary>
+    public bool IsStored => book is not null;
 
     /// <summary>Whether the last owner's process ended while it delivered suspects. Known after <see cref="LoadOnceAsync"/>.</summary>
     public bool WasMarked { get; private set; }
@@ -122,14 +121,14 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
     /// <summary>Writes the changes so far. Callers that wait together share a write. Never throws.</summary>
     public async ValueTask SaveAsync(CancellationToken cancellationToken)
     {
-        if (!IsSaved && IsAllowed)
+        if (!IsSaved && IsStored)
             await book!.TryAsync(() => WriteAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Writes in the background, at most once a second.</summary>
     public void SaveSoon()
     {
-        if (!IsAllowed || Interlocked.Exchange(ref _isSaveDue, true))
+        if (!IsStored || Interlocked.Exchange(ref _isSaveDue, true))
             return;
         var options = new JobOptions("attempts") { Instance = run.Key, Backoff = new(s_pause, s_pause), LogFailure = book!.LogFailure };
         run.Context.Jobs.Start(options, SaveStepAsync, run.Ending());

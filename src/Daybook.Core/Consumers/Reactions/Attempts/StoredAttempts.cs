@@ -128,7 +128,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
         return _table.IsEmpty ? null : _table.Find(AttemptRecord.KeyOf(recorded));
     }
 
-    private bool IsInherited(RecordedEvent recorded) => recorded.Position.Offset < run.Feed.TakenOverAt && _table.IsAllowed;
+    private bool IsInherited(RecordedEvent recorded) => recorded.Position.Offset < run.Feed.TakenOverAt && _table.IsStored;
 
     private ValueTask SaveAsync(RecordedEvent recorded, Delivery delivery, bool isInFlight)
     {

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
@@ -21,8 +20,6 @@ internal sealed class AggregateRemoval(string id, DeletionPlan plan, RemovalCont
     private readonly DeletedContent _content = new(plan.Streams, context.Host.Services.Models);
     private readonly string[] _own =
         Array.FindAll(plan.Streams, stream => context.Host.Partitions.Map.Of(new StreamId(stream)) == context.Partition);
-
-    public override Version Level => BookLevels.V06;
 
     private RemovalHost Host => context.Host;
 

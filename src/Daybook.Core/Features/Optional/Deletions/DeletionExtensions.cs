@@ -14,7 +14,7 @@ public static class DeletionExtensions
     /// <param name="streams">The streams of the aggregates.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a stream has no events or belongs to Daybook, there are
-    /// too many, or the book's upgrade to 0.6.0 is not finalized.</exception>
+    /// too many.</exception>
     public static async ValueTask<DeletionReport> PreviewAggregateDeletionAsync(
         this BookAdmin admin, IEnumerable<StreamId> streams, CancellationToken cancellationToken = default)
     {

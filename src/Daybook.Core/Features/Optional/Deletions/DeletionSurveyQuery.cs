@@ -1,10 +1,9 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Has the owner of a partition run a <see cref="DeletionSurvey"/>. It fails below level 0.6.0.</summary>
+/// <summary>Has the owner of a partition run a <see cref="DeletionSurvey"/>.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="streams">The stored names of the aggregates.</param>
 /// <param name="searches">True to search the journal, false to look up the aggregates.</param>
@@ -12,8 +11,6 @@ internal sealed class DeletionSurveyQuery(PartitionId partition, string[] stream
     : RpcRequest<Dictionary<TraceKey, long>>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)115;
-
-    public const string Action = "Deleting an aggregate";
 
     public override bool Writes => false;
 
@@ -56,7 +53,6 @@ internal sealed class DeletionSurveyQuery(PartitionId partition, string[] stream
     private async ValueTask<Dictionary<TraceKey, long>> SurveyAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         owner.Router.OwnerOf(Partition); // its stores are open
-        await owner.Removals.RequireLevelAsync(BookLevels.V06, Action, cancellationToken).ConfigureAwait(false);
         var survey = new DeletionSurvey(streams, new RemovalContext(owner.Removals.Host, Partition));
         if (searches)
             await survey.SearchAsync(cancellationToken).ConfigureAwait(false);

@@ -18,29 +18,24 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
 
     public override bool Writes => false;
 
-    public override bool MayBeSlow => Filter is not null && records > DefaultRecords;
+    public override bool MayBeSlow => records > DefaultRecords;
 
-    /// <summary>The only tenant whose commands are wanted; null for all. An owner of 0.2.0 must not get one.</summary>
+    /// <summary>The only tenant whose commands are wanted; null for all.</summary>
     public string? Tenant { get; init; }
 
-    /// <summary>Null below level 0.4.0. Only with a filter does the response carry users, aggregates and the next offset.</summary>
-    public RejectedFilter? Filter { get; init; }
+    public RejectedFilter Filter { get; init; } = RejectedFilter.All;
 
     public static RejectedQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadCount())
     {
-        Tenant = decoder.AtEnd ? null : ReadOptional(ref decoder),
-        Filter = decoder.AtEnd ? null
-            : new RejectedFilter(ReadOptional(ref decoder), decoder.ReadTime(), decoder.ReadTime(), Math.Max(0, decoder.ReadInt64())),
+        Tenant = ReadOptional(ref decoder),
+        Filter = new RejectedFilter(ReadOptional(ref decoder), decoder.ReadTime(), decoder.ReadTime(), Math.Max(0, decoder.ReadInt64())),
     };
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
         encoder.WriteVarint(records);
-        if (Tenant is not null || Filter is not null)
-            encoder.WriteText(Tenant);
-        if (Filter is null)
-            return;
+        encoder.WriteText(Tenant);
         encoder.WriteText(Filter.User);
         encoder.WriteInt64(Filter.Since.UtcTicks);
         encoder.WriteInt64(Filter.Until.UtcTicks);
@@ -49,7 +44,7 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
 
     public override ValueTask<RejectedReport> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Router.Closing.EndsAsync(
-            (id, token) => new RejectedScan(Tenant, Filter ?? RejectedFilter.All).RunAsync(owner.Router.OwnerOf(id), records, token),
+            (id, token) => new RejectedScan(Tenant, Filter).RunAsync(owner.Router.OwnerOf(id), records, token),
             Partition, cancellationToken);
 
     public override RejectedReport ReadResponse(ref RecordDecoder decoder)
@@ -59,13 +54,13 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
         {
             var command = new RejectedCommand(decoder.ReadGuid(), decoder.ReadTime(), (ulong)decoder.ReadInt64(), decoder.ReadText(),
                 ReadOptional(ref decoder), ReadOptional(ref decoder), decoder.ReadByte() == 1);
-            commands[i] = Filter is null ? command : command with
+            commands[i] = command with
             {
                 User = ReadOptional(ref decoder), Aggregates = RejectedCommand.NamesIn(decoder.ReadText()),
                 HasAllAggregates = decoder.ReadByte() == 1,
             };
         }
-        return new(commands) { Next = Filter is not null && decoder.ReadVarint() is > 0 and var next ? next : null };
+        return new(commands) { Next = decoder.ReadVarint() is > 0 and var next ? next : null };
     }
 
     protected override void WriteResponse(RecordEncoder encoder, RejectedReport response)
@@ -80,14 +75,11 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
             encoder.WriteText(command.Detail);
             encoder.WriteText(command.Stream);
             SentRecords.WriteFlag(encoder, command.HasPersonalDetail);
-            if (Filter is null)
-                continue;
             encoder.WriteText(command.User);
             encoder.WriteText(string.Join((char)RejectionHeaders.Separator, command.Aggregates!));
             SentRecords.WriteFlag(encoder, command.HasAllAggregates);
         }
-        if (Filter is not null)
-            encoder.WriteVarint(response.Next ?? 0);
+        encoder.WriteVarint(response.Next ?? 0);
     }
 
     private static string? ReadOptional(ref RecordDecoder decoder) => decoder.ReadText() is { Length: > 0 } text ? text : null;

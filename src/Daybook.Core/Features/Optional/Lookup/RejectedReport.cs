@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Operations;
@@ -19,7 +18,7 @@ internal sealed record RejectedReport(IReadOnlyList<RejectedCommand> Commands)
         "api/rejections/{partition:int}?[records]&[tenant]&[user]&[since]&[until]&[before]",
         RejectedJson.Default.RejectedReport, FindAsync);
 
-    /// <summary>The <c>before</c> of the next page; null at the start of the journal, and below level 0.4.0.</summary>
+    /// <summary>The <c>before</c> of the next page; null at the start of the journal.</summary>
     public long? Next { get; init; }
 
     /// <summary>Whether older records of the journal were deleted, so that no page has their rejections.</summary>
@@ -31,28 +30,21 @@ internal sealed record RejectedReport(IReadOnlyList<RejectedCommand> Commands)
         var partition = new PartitionId(arguments.Required<int>("partition"));
         RequestCheck.Partition(partition, client.Partitions.Map.Count);
         var range = await client.Partitions.RecordedRangeAsync(partition, cancellationToken).ConfigureAwait(false);
-        var found = await book.QueryAsync(QueryOf(partition, arguments, range), cancellationToken).ConfigureAwait(false);
+        var found = await book.QueryAsync(QueryOf(partition, arguments), cancellationToken).ConfigureAwait(false);
         var journals = new OwnerJournals(client);
         return new RejectedReport([.. found.Commands.Select(command => command with { Type = journals.TypeOf(command.Fingerprint) })])
         {
-            Next = range.SearchesRejections ? found.Next : null, IsTruncated = range.Start.Value > 0,
+            Next = found.Next, IsTruncated = range.Start.Value > 0,
         };
     }
 
-    /// <summary>The query in a form that every process at the journal's level can read.</summary>
-    private static RejectedQuery QueryOf(PartitionId partition, QueryArguments arguments, FeedRange range)
+    private static RejectedQuery QueryOf(PartitionId partition, QueryArguments arguments)
     {
         var records = arguments.Optional<int>("records") ?? RejectedQuery.DefaultRecords;
         if (records < 1)
             throw new DaybookException(ErrorCode.InvalidArgument, $"'records' must be at least 1, but is {records}.");
         var tenant = arguments.Text("tenant") is { } name ? TenantScope.Named(name).Tenant : null;
-        var filter = RejectedFilter.Of(arguments);
-        var level = range.SearchesRejections ? BookLevels.V04 : range.TakesFilters ? BookLevels.V03 : BookLevels.V02;
-        if (filter != RejectedFilter.All)
-            BookLevels.Require(level, BookLevels.V04, "Filtering rejections by user or time");
-        if (tenant is not null)
-            BookLevels.Require(level, BookLevels.V03, "Listing the rejections of one tenant");
-        return new RejectedQuery(partition, records) { Tenant = tenant, Filter = range.SearchesRejections ? filter : null };
+        return new RejectedQuery(partition, records) { Tenant = tenant, Filter = RejectedFilter.Of(arguments) };
     }
 }
 

@@ -7,11 +7,10 @@ namespace Daybook.Core.Features;
 /// <summary>What the suspension and deletion of tenants need of a book in this process.</summary>
 /// <param name="Book">Its model, partitions, scheduler and log.</param>
 /// <param name="Storage">Its stores. They are open whenever a partition is owned.</param>
-/// <param name="Level">Its level.</param>
 /// <param name="Router">The partitions that are owned here.</param>
 /// <param name="Consumers">What runs on them.</param>
 internal sealed record OffboardingBook(
-    CheckedBook Book, Opening<StoredBook> Storage, CurrentLevel Level, PartitionRouter Router, ITenantConsumers Consumers)
+    CheckedBook Book, Opening<StoredBook> Storage, PartitionRouter Router, ITenantConsumers Consumers)
 {
     public TenantRecords Records => new(Storage.Value!.Coordinator);
 

@@ -27,7 +27,7 @@ internal sealed class PartitionSteps(OffboardingBook book)
             (var page, next) = await owner.Reads.Heads.ListAsync(new ListRequest("", next), cancellationToken).ConfigureAwait(false);
             tenants.UnionWith(page.Select(stream => TenantScan.TenantOf(stream, reserved)).OfType<string>());
             if (next.After is { } name)
-                next = new ListCursor(0, TenantScan.After(name));
+                next = new ListCursor(TenantScan.After(name));
         }
         while (next != default);
         tenants.UnionWith(await EventlessAsync(owner, readsAll: false, cancellationToken).ConfigureAwait(false));
@@ -79,7 +79,7 @@ internal sealed class PartitionSteps(OffboardingBook book)
                 : new ListRequest("", next);
         }
 
-        static ListRequest Probe(string? after) => new("", new ListCursor(0, after)) { Range = new("", after, ProbedNames) };
+        static ListRequest Probe(string? after) => new("", new ListCursor(after)) { Range = new("", after, ProbedNames) };
     }
 
     private ValueTask<IReadOnlySet<string>> EventlessAsync(PartitionOwner owner, bool readsAll, CancellationToken cancellationToken) =>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Jobs;
@@ -31,8 +30,8 @@ internal sealed class TenantDriver(OffboardingBook book, JobSupervisor jobs)
     }
 
     /// <summary>Makes the next owner read a tenant's record. Call it before an order changes that record.</summary>
-    public ValueTask NoteOrderAsync(string tenant, CancellationToken cancellationToken) => book.Level.Value < BookLevels.V04 ? default
-        : UnfinishedTenants.AddAsync(book.Storage.Value!.Coordinator, tenant, cancellationToken);
+    public ValueTask NoteOrderAsync(string tenant, CancellationToken cancellationToken) =>
+        UnfinishedTenants.AddAsync(book.Storage.Value!.Coordinator, tenant, cancellationToken);
 
     /// <summary>Starts on a tenant's record, in place of any work on an earlier one.</summary>
     public void Start(string tenant)
@@ -83,7 +82,6 @@ internal sealed class TenantDriver(OffboardingBook book, JobSupervisor jobs)
 
     private async Task ContinueAsync(Job job, CancellationToken cancellationToken)
     {
-        var mayWrite = book.Level.Value >= BookLevels.V04;
         var candidates = await UnfinishedTenants.ReadAsync(book.Storage.Value!.Coordinator, cancellationToken).ConfigureAwait(false);
         var unfinished = new List<string>();
         foreach (var tenant in candidates.Names)
@@ -94,7 +92,7 @@ internal sealed class TenantDriver(OffboardingBook book, JobSupervisor jobs)
             unfinished.Add(tenant);
             Start(tenant);
         }
-        if (mayWrite && unfinished.Count < candidates.Names.Count) // if the write fails, the next owner reads these records again
+        if (unfinished.Count < candidates.Names.Count) // if the write fails, the next owner reads these records again
             await ((Task)candidates.TryReplaceAsync([.. unfinished], cancellationToken).AsTask())
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -18,18 +17,12 @@ internal sealed class TenantFinder(OffboardingBook book)
     {
         if (search == TenantSearch.AllRecords && await TenantKeys.ExistAsync(book.Book, scope, cancellationToken).ConfigureAwait(false))
             return true;
-        var isFinalized = book.Level.Value >= BookLevels.V04
-            || (await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false)).Level >= BookLevels.V04;
         var found = await Task.WhenAll(book.Book.All.Select(InAsync)).ConfigureAwait(false);
         return Array.Exists(found, has => has) || (search == TenantSearch.Streams
             && await book.Storage.Value!.HasSubscriptionsAsync(scope, cancellationToken).ConfigureAwait(false));
 
-        // An owner that runs 0.3.0 can only list its tenants, which is done once.
-        async Task<bool> InAsync(PartitionId partition) => isFinalized || book.Router.Owns(partition)
-            ? await book.Book.Partitions.QueryAsync(new TenantSearchQuery(partition, search, scope.Tenant!), cancellationToken)
-                .ConfigureAwait(false)
-            : search == TenantSearch.Streams
-                && (await NamesAsync(partition, cancellationToken).ConfigureAwait(false)).Contains(scope.Tenant!);
+        async Task<bool> InAsync(PartitionId partition) => await book.Book.Partitions
+            .QueryAsync(new TenantSearchQuery(partition, search, scope.Tenant!), cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<IReadOnlyCollection<string>> NamesAsync(PartitionId partition, CancellationToken cancellationToken) =>

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -95,8 +94,6 @@ internal sealed class TenantManager
     /// <summary>An order that is repeated continues at its step, or starts from the first if it had finished.</summary>
     private async ValueTask<TenantStatus> BeginAsync(string tenant, bool deletes, TenantRecord? found, CancellationToken cancellationToken)
     {
-        var level = await _book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        BookLevels.Require(level.Level, BookLevels.V03, deletes ? "Deleting a tenant" : "Suspending a tenant");
         var record = found is not null && found.Deletes == deletes
             ? found
             : new TenantRecord(TenantRecord.NewestFormat, _book.Book.Time.GetUtcNow()) { Tenant = tenant, Deletes = deletes };

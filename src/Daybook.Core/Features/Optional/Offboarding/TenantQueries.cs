@@ -87,7 +87,7 @@ internal sealed class TenantNamesQuery(PartitionId partition) : RpcRequest<IRead
         encoder.WriteText(string.Join('/', response));
 }
 
-/// <summary>Asks the owner of a partition whether it has anything of one tenant. Needs level 0.4.0.</summary>
+/// <summary>Asks the owner of a partition whether it has anything of one tenant.</summary>
 internal sealed class TenantSearchQuery(PartitionId partition, TenantSearch search, string tenant) : RpcRequest<bool>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)127;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Coordination;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Jobs;
@@ -34,7 +33,7 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
     public static BookOutboxes At(LocalPartitionClient owner, string name, ErrorCode ifMissing = ErrorCode.InvalidArgument) =>
         Find(owner, name) ?? throw OutboxTables.Missing(name, Relaying, ifMissing);
 
-    /// <summary>Records the outboxes in the book as soon as its store and level allow, even if this process owns nothing.</summary>
+    /// <summary>Records the outboxes in the book as soon as its store is open, even if this process owns nothing.</summary>
     public void StartRecording(JobSupervisor jobs) => jobs.Start(
         new("outbox-record") { Time = book.Scheduler.RunningClock(book.Time), First = NextRun.After(s_recordPause) },
         async (_, stop) => await TryRecordAsync(stop).ConfigureAwait(false) ? NextRun.Done : NextRun.After(s_recordPause));
@@ -78,12 +77,6 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
     /// <inheritdoc cref="OutboxBodies.SealAsync"/>
     public async ValueTask<OutboxEntry?> SealAsync(OutboxEntry entry, CancellationToken cancellationToken)
     {
-        // A book that cannot reach its store yet must not fail the application's transaction. The relay checks the level too.
-        if (book.Storage.Value is not null && book.Level.Value < BookLevels.V04)
-        {
-            var stored = await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
-            BookLevels.Require(stored.Level, BookLevels.V04, "The outbox");
-        }
         try
         {
             await TryRecordAsync(cancellationToken).ConfigureAwait(false);
@@ -98,7 +91,7 @@ internal sealed class BookOutboxes(Book book, Dictionary<string, IOutboxTable> t
     private async ValueTask<bool> TryRecordAsync(CancellationToken cancellationToken)
     {
         await Books.RecordAsync(cancellationToken).ConfigureAwait(false);
-        if (_isRecorded || book.Storage.Value is null || book.Level.Value < BookLevels.V04)
+        if (_isRecorded || book.Storage.Value is null)
             return _isRecorded;
         await RecordedNames.OfOutboxes(book).AddAsync(tables.Keys, cancellationToken).ConfigureAwait(false);
         return _isRecorded = true;

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Features;
 
 namespace Daybook;
@@ -42,14 +41,13 @@ public static class OutboxAdminExtensions
     /// <param name="formerBook">The id that the job <c>outbox-relay</c> reports. Stop that book first.</param>
     /// <param name="cancellationToken">Stops waiting for the store.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this process is a client of silos, or the book is
-    /// limited to a tenant or below level 0.5.0.</exception>
+    /// limited to a tenant.</exception>
     public static async ValueTask AdoptOutboxRowsAsync(this BookAdmin admin, Guid formerBook, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(admin);
         ArgumentOutOfRangeException.ThrowIfEqual(formerBook, Guid.Empty);
         await HostedStorage.OfAsync(admin.Book, cancellationToken).ConfigureAwait(false);
         var book = IBookHost.Of(admin.Book)!.Local!;
-        BookLevels.Require(book.Level.Value, BookLevels.V05, "Adopting the rows of another book");
         await OutboxBooks.RecordOf(book).AddAsync([$"{formerBook}"], cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,5 +1,3 @@
-using Daybook.Coordination;
-
 namespace Daybook.Core.Features;
 
 /// <summary>
@@ -12,7 +10,7 @@ internal sealed class OutboxBooks(Book book)
     private volatile Known? _known;
     private volatile bool _isRecorded;
 
-    /// <summary>The id to write into rows; null until it is recorded, which needs level 0.5.0.</summary>
+    /// <summary>The id to write into rows; null until it is recorded.</summary>
     public Guid? Own => _isRecorded ? book.Storage.Value?.Id : null;
 
     public static RecordedNames RecordOf(Book book) => new(book, "outbox-books");
@@ -23,7 +21,7 @@ internal sealed class OutboxBooks(Book book)
 
     public async ValueTask RecordAsync(CancellationToken cancellationToken)
     {
-        if (_isRecorded || book.Storage.Value is not { } stored || book.Level.Value < BookLevels.V05)
+        if (_isRecorded || book.Storage.Value is not { } stored)
             return;
         await RecordOf(book).AddAsync([$"{stored.Id}"], cancellationToken).ConfigureAwait(false);
         _isRecorded = true;

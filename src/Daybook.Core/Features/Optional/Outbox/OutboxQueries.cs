@@ -130,7 +130,7 @@ internal sealed class SealQuery(string outbox, OutboxEntry entry) : RpcRequest<O
     protected override void WriteResponse(RecordEncoder encoder, OutboxEntry? response) => encoder.WriteText(response?.ToJson() ?? "");
 }
 
-/// <summary>Responds with the id of the book that a client writes into rows; null below level 0.5.0.</summary>
+/// <summary>Responds with the id of the book that a client writes into rows; null until that is recorded.</summary>
 internal sealed class RowBookQuery() : RpcRequest<Guid?>(Number, BookOutboxes.Lead)
 {
     public const RpcKind Number = (RpcKind)126;

@@ -6,7 +6,6 @@ internal sealed class OutboxSealing(OutboxSite site)
     private readonly PlainTypes _plainTypes = new(site.Clock);
     private volatile object? _bookOfSilos;
 
-    /// <summary>Without the book's id, which proves level 0.5.0, the row has the members of 0.4.0.</summary>
     public async ValueTask<OutboxEntry> SealAsync(OutboxEntry entry, CancellationToken cancellationToken)
     {
         if (site.Host is LocalBookHost waiting && OutboxBodies.HasPersonalData(site.Model, entry))
@@ -15,7 +14,7 @@ internal sealed class OutboxSealing(OutboxSite site)
             return await OutboxSite.Of(waiting.Local, site.Name).Sealing.SealAsync(entry, cancellationToken).ConfigureAwait(false);
         }
         entry = await EncryptAsync(entry, cancellationToken).ConfigureAwait(false);
-        return (site.Local?.Books.Own ?? _bookOfSilos as Guid?) is { } book ? entry with { Book = book } : entry with { Others = null };
+        return entry with { Book = site.Local?.Books.Own ?? _bookOfSilos as Guid? };
     }
 
     /// <summary>A client has no keys and may not see all marks, so it asks a silo, unless that has just found the type plain.</summary>

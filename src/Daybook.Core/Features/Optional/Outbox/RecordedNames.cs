@@ -33,7 +33,7 @@ internal sealed class RecordedNames(Book book, string recordName)
     }
 
     private Task ChangeAsync(Func<string[], IEnumerable<string>> change, CancellationToken cancellationToken) =>
-        _record.ChangeAsync(book.Storage.Value!, book.Level.Value, record =>
+        _record.ChangeAsync(book.Storage.Value!, record =>
         {
             var names = change(NamesIn(record)).Select(name => (JsonNode?)name).ToArray();
             return names.Length == 0 ? null : new JsonObject { ["format"] = Format, ["names"] = new JsonArray(names) };

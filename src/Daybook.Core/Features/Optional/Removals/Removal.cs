@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Jobs;
@@ -15,9 +14,6 @@ internal abstract class Removal : IRecordEditor, IStaleStates, IDataEditor
     /// <summary>The partitions with states from which commands can still copy the data. The others are edited after those states are
     /// replaced, or a transaction could store the data again in a partition that has finished.</summary>
     public virtual IEnumerable<PartitionId> Sources => [];
-
-    /// <summary>The level that a journal needs before it is edited.</summary>
-    public virtual Version Level => BookLevels.V03;
 
     public virtual bool DeletesTenant => false;
 

@@ -19,7 +19,7 @@ internal sealed class RemovalFeature : BookFeature, IHasQueries
         var engine = book.Engine;
         var host = new RemovalHost(engine.Storage, engine.Services, engine.Local, engine.Client.Partitions, book,
             engine.Plan.ReadModels.SendsTimers ? () => book.ReadModels.Opened().Sink : null);
-        var worker = parts.Services.Add(new RemovalWorker(host, engine.Level, parts));
+        var worker = parts.Services.Add(new RemovalWorker(host, parts));
         parts.Owned.Add(_ => worker.Owned());
         book.Findings.Report("removals", () => worker.Trouble);
     }

@@ -98,8 +98,6 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
 
     private async ValueTask BeginAsync(PartitionOwner owner, CancellationToken cancellationToken)
     {
-        if (owner.Journal.Manifest.WritesAt < removal.Level)
-            throw new DaybookException(ErrorCode.Unavailable, $"Partition {owner.Id} has not been raised to level {removal.Level} yet.");
         await removal.BeginAsync(cancellationToken).ConfigureAwait(false);
         if (IsWaiting && Progress.Error is not null)
             await SaveAsync(Progress, cancellationToken).ConfigureAwait(false);

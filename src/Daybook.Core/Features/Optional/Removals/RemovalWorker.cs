@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Jobs;
@@ -21,7 +20,6 @@ internal sealed partial class RemovalWorker
     private static readonly TimeSpan s_stuckAfter = TimeSpan.FromMinutes(2);
 
     private readonly RemovalHost _host;
-    private readonly CurrentLevel _level;
     private readonly RemovalPass _pass;
     private readonly ILogger _logger;
     private readonly Job _job;
@@ -31,9 +29,10 @@ internal sealed partial class RemovalWorker
     private int _waits;
     private bool _isWoken, _hasTakenOver, _hasPaused;
 
-    public RemovalWorker(RemovalHost host, CurrentLevel level, FeatureParts parts)
+    public RemovalWorker(RemovalHost host, FeatureParts parts)
     {
-        (_host, _level, _logger) = (host, level, host.Services.Logging.CreateLogger(LogCategories.Partitions));
+        _host = host;
+        _logger = host.Services.Logging.CreateLogger(LogCategories.Partitions);
         var options = new JobOptions("removals")
         {
             First = NextRun.WhenWoken, Time = host.Time, Backoff = s_pauses, StuckAfter = s_stuckAfter,
@@ -72,15 +71,11 @@ internal sealed partial class RemovalWorker
         _job.RunNow();
     }
 
-    /// <summary>Fails with the remedy unless the book's stored level allows an action.</summary>
-    public async ValueTask RequireLevelAsync(Version level, string action, CancellationToken cancellationToken) =>
-        BookLevels.Require((await _level.RefreshAsync(cancellationToken).ConfigureAwait(false)).Level, level, action);
-
     /// <summary>Stores an order and starts it.</summary>
     /// <returns>False if an unfinished order with other content has its id.</returns>
     public async ValueTask<bool> TryPlaceAsync(RemovalOrder order, CancellationToken cancellationToken)
     {
-        await RequireLevelAsync(BookLevels.V03, $"A {order.Kind}", cancellationToken).ConfigureAwait(false);
+        await _host.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             var placed = order with { Token = _host.Scheduler.NewId(), Book = _host.Storage.Value!.Id };

@@ -23,9 +23,6 @@ internal sealed class MemberGuard(Func<CancellationToken, ValueTask<IReadOnlyLis
     /// <summary>Where other nodes reach this one; null if they do not.</summary>
     public string? Address { get; init; }
 
-    /// <summary>Whether every node records its queries and prepared values. Before level 0.6.0, some record only commands.</summary>
-    public bool RecordsAllSentTypes { get; init; }
-
     /// <summary>Whether an error lasts until the older node is replaced. Retrying it at once would only hold up other commands.</summary>
     public static bool IsRefusal(DaybookException error) => Says(error, RefusalText);
 
@@ -61,7 +58,7 @@ internal sealed class MemberGuard(Func<CancellationToken, ValueTask<IReadOnlyLis
             }
         }
         var expectsShape = body.Stamp is null
-            ? isForwarded && (RecordsAllSentTypes || !body.Type.IsOnlySent)
+            ? isForwarded
             : writers.Count == 0 && !body.Known.IsAccepted(body.Type.Name, body.Stamp);
         var unexplained = unread.Where((member, index) => !isExplained[index] && (member.Name is not null || body.Stamp is not null));
         if (expectsShape && unexplained.Select(member => member.Path).FirstOrDefault() is { } path)

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -143,7 +142,7 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
     private void CompareOrder(TransactionBatch batch, BatchMember member)
     {
         var routed = member.Last is { Routed: [_, ..] kept } ? kept : decider.Routed;
-        _emitted.Begin(member.Verdict.Writes, context.Batches.Level < BookLevels.V05 ? [] : routed, member.Request.All);
+        _emitted.Begin(member.Verdict.Writes, routed, member.Request.All);
         foreach (var isOwn in (ReadOnlySpan<bool>)[true, false])
         {
             foreach (var (place, write) in _order)

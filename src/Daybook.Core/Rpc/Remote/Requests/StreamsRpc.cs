@@ -6,7 +6,7 @@ namespace Daybook.Core.Rpc;
 /// <summary>Some streams of a partition.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="prefix">What their names begin with.</param>
-/// <param name="from">The default, or what the page before has named. A name comes last.</param>
+/// <param name="from">The default, or what the page before has named.</param>
 internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCursor from)
     : RpcRequest<StreamPage>(RpcKind.Streams, partition)
 {
@@ -18,14 +18,19 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCurso
 
     public override bool MayBeSlow => true;
 
-    public static StreamsRpc Read(ref RecordDecoder decoder) =>
-        new(new PartitionId(decoder.ReadCount()), decoder.ReadText(), new ListCursor(decoder.ReadCount(), ReadAfter(ref decoder)));
+    public static StreamsRpc Read(ref RecordDecoder decoder)
+    {
+        var partition = new PartitionId(decoder.ReadCount());
+        var prefix = decoder.ReadText();
+        decoder.ReadCount(); // unused
+        return new(partition, prefix, new ListCursor(ReadAfter(ref decoder)));
+    }
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
         encoder.WriteText(prefix);
-        encoder.WriteVarint(from.Place);
+        encoder.WriteVarint(0);
         if (from.After is not null)
             encoder.WriteText(from.After);
     }
@@ -35,20 +40,21 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCurso
 
     public override StreamPage ReadResponse(ref RecordDecoder decoder)
     {
-        var (epoch, next) = (new Epoch(decoder.ReadVarint()), decoder.ReadCount());
+        var epoch = new Epoch(decoder.ReadVarint());
+        decoder.ReadCount(); // unused
         var streams = new StreamSummary[decoder.ReadCountOf(LeastStreamBytes)];
         for (var i = 0; i < streams.Length; i++)
         {
             var (stream, version, time) = (decoder.ReadStream(), new StreamVersion(decoder.ReadVarint()), decoder.ReadTime());
             streams[i] = new StreamSummary(stream, version, time.Ticks == 0 ? null : time);
         }
-        return new StreamPage(epoch, streams, new ListCursor(next, ReadAfter(ref decoder)));
+        return new StreamPage(epoch, streams, new ListCursor(ReadAfter(ref decoder)));
     }
 
     protected override void WriteResponse(RecordEncoder encoder, StreamPage response)
     {
         encoder.WriteVarint(response.Epoch.Value);
-        encoder.WriteVarint(response.Next.Place);
+        encoder.WriteVarint(0);
         encoder.WriteVarint(response.Streams.Count);
         foreach (var (stream, version, time) in response.Streams)
         {

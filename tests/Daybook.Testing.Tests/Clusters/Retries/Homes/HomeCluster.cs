@@ -29,9 +29,6 @@ internal sealed class HomeCluster
     /// <summary>Whether the next process of a node claims ids. One of 0.6.0 without the edition does not.</summary>
     public Func<int, bool> IsClaiming { get; set; } = static _ => true;
 
-    /// <summary>The level at which the book is created; null for the newest.</summary>
-    public Version? Level { get; init; }
-
     /// <summary>Whether a read of the period returns what the previous read should have.</summary>
     public bool HasStaleReads { get; set; }
 

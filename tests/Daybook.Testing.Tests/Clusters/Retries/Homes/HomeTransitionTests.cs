@@ -44,21 +44,6 @@ public sealed class HomeTransitionTests
     });
 
     [Fact]
-    public void J5_upgrade_claims_only_from_the_new_level_on() => new HomeCluster { Level = BookLevels.V05 }.Run(0, async home =>
-    {
-        await home.PlaceAsync();
-        var ids = await SendEverywhereAsync(home);
-        Assert.Equal(0, home.Claims);
-
-        await home.Nodes[0].Book!.Admin.FinalizeUpgradeAsync();
-        ids.AddRange(await SendEverywhereAsync(home));
-        await home.UntilAsync(() => home.Nodes.All(node => node.Node!.Level == BookLevels.Newest));
-
-        await RetryEverywhereAsync(home, ids);
-        await ExpectSurveyForOnePeriodAsync(home);
-    });
-
-    [Fact]
     public void J5_sole_owner_claims_nothing_and_ends_the_period() => new HomeCluster().Run(0, async home =>
     {
         await home.PlaceAsync();

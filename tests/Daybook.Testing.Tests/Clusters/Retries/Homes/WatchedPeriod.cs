@@ -1,11 +1,10 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 
 namespace Daybook.Testing.Tests.Clusters;
 
-/// <summary>The coordinator of one process of a <see cref="HomeCluster"/>. It leaves rules out of the record of the period, serves stale
-/// reads of it, and creates the book at a level.</summary>
+/// <summary>The coordinator of one process of a <see cref="HomeCluster"/>. It leaves rules out of the record of the period, and serves
+/// stale reads of it.</summary>
 internal sealed class WatchedPeriod(ICoordinator records, HomeCluster cluster) : ICoordinator
 {
     private CoordinationRecord? _lastRead;
@@ -18,11 +17,6 @@ internal sealed class WatchedPeriod(ICoordinator records, HomeCluster cluster) :
     public async ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default)
     {
         var record = await records.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-        if (record is null && key == BookKeys.Naming && cluster.Level is { } level)
-        {
-            var naming = NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(level));
-            return await records.CreateAsync(key, naming, cancellationToken).ConfigureAwait(false);
-        }
         if (key != BookKeys.ClaimsCheck)
             return record;
         if (IsDeceived)

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
@@ -12,7 +11,7 @@ namespace Daybook.Core.Features;
 
 /// <summary>
 /// Reports the events that were stored while a mark had no effect. It reads the book once for each set of indirect marks and derived
-/// members, and again when the upgrade is finalized. Later starts read only the streams that had plain values.
+/// members. Later starts read only the streams that had plain values.
 /// </summary>
 internal sealed partial class StoredMarksCheck(CheckedBook book, ILogger logger) : IOpeningCheck
 {
@@ -39,8 +38,7 @@ internal sealed partial class StoredMarksCheck(CheckedBook book, ILogger logger)
         if (InputOf(model) is not { } input)
             return true;
         var coordinator = await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false);
-        var isShared = (await StoredLevel.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false)).Level < BookLevels.V04;
-        var marks = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{isShared} {input}")), 0, 8);
+        var marks = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"False {input}")), 0, 8); // as stored by 0.4.0 on
         var record = await CheckRecords.Marks.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false);
         var known = CheckRecords.Parse(record, CheckedMarksJson.Default.CheckedMarks);
         var found = known?.Marks != marks ? null : await ReportAsync(model, marks, known.Unlisted, known.Streams.ToAsyncEnumerable()
@@ -92,7 +90,7 @@ internal sealed partial class StoredMarksCheck(CheckedBook book, ILogger logger)
 
 /// <summary>The result of the last <see cref="StoredMarksCheck"/>.</summary>
 /// <param name="Format">The format of the record.</param>
-/// <param name="Marks">A hash of the marks that were checked, and of whether 0.3.0 could still write to the book.</param>
+/// <param name="Marks">A hash of the marks that were checked.</param>
 /// <param name="Streams">The first streams that had plain values.</param>
 /// <param name="Unlisted">The number of events with plain values in other streams.</param>
 internal sealed record CheckedMarks(int Format, string Marks, string[] Streams, long Unlisted) : ICheckRecord

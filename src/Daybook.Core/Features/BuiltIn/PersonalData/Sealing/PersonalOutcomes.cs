@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Subjects;
 
@@ -56,14 +55,12 @@ internal static class PersonalOutcomes
         return SealWhole(personal, decided, seen, result.Data.Span);
     }
 
-    /// <summary>Encrypts the marked members, and from level 0.4.0 on the whole result if that is not enough: it has unmarked text, or the
+    /// <summary>Encrypts the marked members, and the whole result if that is not enough: it has unmarked text, or the
     /// handler could see somebody else's data.</summary>
     private static byte[] SealMarked(PersonalEvents personal, in DecidedCommand decided, object value, EventData result)
     {
         var (values, seen) = (personal.Values!, new SeenSubjects(personal, decided));
         var stored = values.Seal(value, result.Data, seen.Default);
-        if (decided.Level < BookLevels.V04)
-            return stored;
         var own = values.SubjectsOf(value, seen.Default);
         return KeysOf(personal, decided, seen, HasText(values, decided, result) ? seen.All.Union(own) : seen.All.Except(own)) switch
         {
@@ -73,15 +70,13 @@ internal static class PersonalOutcomes
         };
     }
 
-    /// <summary>Below level 0.4.0 a value has one subject. A detail that needs several is then not recorded.</summary>
     /// <returns>Null if the value can stay readable.</returns>
     private static byte[]? SealWhole(PersonalEvents personal, in DecidedCommand decided, SeenSubjects seen, ReadOnlySpan<byte> json) =>
         KeysOf(personal, decided, seen, seen.All) switch
         {
             null => PersonalValues.ErasedWhole,
             [] => null,
-            { Count: > 1 } keys when decided.Level >= BookLevels.V04 => SharedValue.Encrypt(keys, json),
-            { Count: > 1 } when decided.Decision.IsRejected => PersonalValues.ErasedWhole,
+            { Count: > 1 } keys => SharedValue.Encrypt(keys, json),
             var keys => personal.Values!.SealWhole(json, new StreamId(keys[0].Subject)) ?? PersonalValues.ErasedWhole,
         };
 

@@ -62,6 +62,6 @@ internal sealed class ClaimBackfill(CheckedBook book, BookModel model, Aggregate
         book.All.Skip(start.Partition)
             .Select(partition => partition.Value == start.Partition ? start : new BackfillPlace(partition.Value, ""))
             .ToAsyncEnumerable()
-            .SelectMany(place => new BackfillListing(book.Partitions, aggregate.Category, place).ReadAsync(SliceStreams, cancellationToken))
+            .SelectMany(place => BackfillListing.ReadAsync(book.Partitions, aggregate.Category, place, cancellationToken))
             .Where(each => model.AggregateOf(each.Stream) == aggregate);
 }

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Jobs;
 using Daybook.Outboxes;
 using Daybook.Reactions;
@@ -87,8 +86,6 @@ internal sealed class OutboxRelay
     {
         if (_book.Engine.Progress.Switch.IsOff)
             return NextRun.Blocked(SideEffectSwitch.Reason, s_blockedPause);
-        if (_book.Level.Value < BookLevels.V04)
-            return NextRun.Blocked($"The outbox needs the book at level {BookLevels.V04}. Run 'daybook upgrade finalize'.", s_blockedPause);
         using var turn = await _stepping.EnterAsync(stop).ConfigureAwait(false);
         if (InFlight.HasRoom && _pace.Pause == TimeSpan.Zero)
             await SendAsync(stop).ConfigureAwait(false);
