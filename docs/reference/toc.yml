@@ -120,7 +120,7 @@
   href: platforms.md
 - name: Changelog
   href: ../CHANGELOG.md
-- name: Migration
+- name: Data from earlier releases
   href: migration.md
 - name: Security policy
   href: ../../SECURITY.md
