@@ -76,8 +76,7 @@ internal sealed class PinBoard : IDataPlace
 
     private async Task ChangeAsync(Action<JsonObject> change, CancellationToken cancellationToken)
     {
-        var level = (await _book.Level.RefreshAsync(cancellationToken)).Level;
-        await s_record.ChangeAsync(_book.Storage.Value!, level, found =>
+        await s_record.ChangeAsync(_book.Storage.Value!, found =>
         {
             change((found ??= new JsonObject()).AsObject());
             return found;

@@ -34,6 +34,9 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
 
     private bool SendsCommands => plan.Seams.Network is not null;
 
+    /// <summary>Whether the model gets its plugins from the book. The <see cref="BookAgreement"/> then completes a migration.</summary>
+    private bool AwaitsPlugins => plan.Agree is not null && SendsCommands;
+
     /// <summary>Checks the model that the process starts with, and writes nothing.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is refused.</exception>
     public async ValueTask CheckProcessAsync(CancellationToken cancellationToken)
@@ -53,10 +56,12 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         var book = await storage.EstablishAsync(plan.KeyNaming, random, cancellationToken).ConfigureAwait(false);
         if (book.Level < BookLevels.V06)
         {
+            if (AwaitsPlugins)
+                await BookMigration.NotePendingAsync(book.Coordinator, book.Level, cancellationToken).ConfigureAwait(false);
             book = await book.MigrateAsync(plan.Scheduler, plan.Time, cancellationToken).ConfigureAwait(false);
             Logger.Migrated(storage.Level, book.Level);
         }
-        if (storage.FoundLevel < BookLevels.V06)
+        if (storage.FoundLevel < BookLevels.V06 && !AwaitsPlugins)
             await BookMigration.CompleteAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         await RecordModelAsync(book, cancellationToken).ConfigureAwait(false);
         if (SendsCommands && !_checked.Model.Shapes.IsTrial)

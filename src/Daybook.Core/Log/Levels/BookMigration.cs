@@ -6,7 +6,8 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// The migration of a book below level 0.6.0, the lowest that this release writes. An application migrates a book when it opens it. The
-/// tool has no model, so when it must raise a book, it leaves a record that tells the next application to do the rest.
+/// tool has no model, so when it must raise a book, it leaves a record that tells the next application to do the rest. A silo leaves the
+/// same record until it has loaded the book's plugins.
 /// </summary>
 internal static class BookMigration
 {
@@ -42,7 +43,7 @@ internal static class BookMigration
         s_pending.ChangeAsync(coordinator, static _ => null, cancellationToken);
 }
 
-/// <summary>The record of a book that the tool has raised, and that no application has opened since.</summary>
+/// <summary>The record of a book that was raised before its whole model was known.</summary>
 /// <param name="Format">The format of the record.</param>
 /// <param name="From">The level that the book had.</param>
 internal sealed record PendingMigration(int Format, Version From) : ICheckRecord

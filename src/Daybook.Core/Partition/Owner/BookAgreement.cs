@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -8,6 +9,8 @@ namespace Daybook;
 /// <param name="storage">The store of the book.</param>
 internal sealed class BookAgreement(Func<StoredBook, bool, CancellationToken, ValueTask>? agree, Opening<StoredBook> storage)
 {
+    private volatile bool _isMigrated;
+
     /// <summary>Where the records of the book that this one was re-partitioned from lie; null if there is none.</summary>
     public FormerPositions? Former => storage.Value?.Former;
 
@@ -26,8 +29,13 @@ internal sealed class BookAgreement(Func<StoredBook, bool, CancellationToken, Va
     /// <exception cref="DaybookException">It cannot; the message has the reason. Then it must own no partition.</exception>
     public async ValueTask ReachAsync(bool considers, CancellationToken cancellationToken)
     {
-        if (agree is not null)
-            await agree(await storage.OpenedAsync(cancellationToken).ConfigureAwait(false), considers,
-                cancellationToken).ConfigureAwait(false);
+        if (agree is null)
+            return;
+        var book = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
+        await agree(book, considers, cancellationToken).ConfigureAwait(false);
+        if (considers || _isMigrated || book.FoundLevel >= BookLevels.V06)
+            return;
+        await BookMigration.CompleteAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
+        _isMigrated = true;
     }
 }

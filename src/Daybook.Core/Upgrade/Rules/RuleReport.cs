@@ -69,7 +69,7 @@ internal sealed partial class RuleReport(StoredBook storage, BookModel model, IE
             return;
         if (_changes.Length > 0)
             LogAcknowledged(logger, ListOf(_changes));
-        await s_record.ChangeAsync(book, BookLevels.V06, found => found ?? NewRecord(), cancellationToken).ConfigureAwait(false);
+        await s_record.ChangeAsync(book, found => found ?? NewRecord(), cancellationToken).ConfigureAwait(false);
     }
 
     private static string ListOf(RuleChange[] changes) => string.Concat(changes.Select(change => $"{Environment.NewLine}- {change.Text}"));

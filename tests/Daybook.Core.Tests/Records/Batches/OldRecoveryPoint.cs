@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
 
