@@ -27,7 +27,7 @@ public sealed class KeptStreamsTests
 
         Assert.Null(Assert.Single(output.Replies, reply => reply.Request == asked).Error);
         var kept = asked.Response;
-        Assert.False(Assert.Single(kept.Streams).Head.Snapshot.IsNone);
+        Assert.False(Assert.Single(kept).Head.Snapshot.IsNone);
     }
 
     private static BookModel Model()

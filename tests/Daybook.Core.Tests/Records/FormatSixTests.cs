@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Daybook.Core.Common;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;

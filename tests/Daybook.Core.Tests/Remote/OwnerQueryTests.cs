@@ -83,7 +83,6 @@ public sealed class OwnerQueryTests
         Assert.Equal($"wallet/{wallet}", Assert.Single(first.Commands[0].Aggregates!));
         Assert.Null(second.Next);
         Assert.Empty((await RemoteAsync(1000, RejectedFilter.All with { User = "amy" })).Commands);
-        Assert.True((await books[0].Client.Partitions.RecordedRangeAsync(s_second, default)).SearchesRejections);
 
         async Task<RejectedReport> RemoteAsync(int records, RejectedFilter? filter) =>
             await books[0].Client.Partitions.QueryAsync(new RejectedQuery(s_second, records) { Filter = filter }, default);

@@ -16,13 +16,6 @@ public sealed class StreamTableTests
     }
 
     [Fact]
-    public void Last_slice_ends_with_the_last_stream()
-    {
-        var heads = Enumerable.Range(0, 40).Select(i => _streams.GetOrAdd($"stream/{i}")).ToArray();
-        Assert.Equal(heads[35..], _streams.Slice(35, 10).ToArray());
-    }
-
-    [Fact]
     public void Record_without_a_later_event_does_not_become_the_last_of_its_stream()
     {
         var (head, first) = (_streams.GetOrAdd("stream/1"), new Location(new LedgerId(1), 1, 24));

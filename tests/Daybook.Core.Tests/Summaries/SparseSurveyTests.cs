@@ -6,7 +6,7 @@ namespace Daybook.Core.Tests.Summaries;
 
 public sealed class SparseSurveyTests
 {
-    private static readonly JournalExtent s_extent = new(default, new(10_000), default, default, false) { TakesFilters = true };
+    private static readonly JournalExtent s_extent = new(default, new(10_000), default, default, false);
 
     [Theory, InlineData(false), InlineData(true)]
     public void Survey_outlasts_a_takeover_but_needs_a_certain_end(bool mayEndLater) => SharedBook.Run(async shared =>

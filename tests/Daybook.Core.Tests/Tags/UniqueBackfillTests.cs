@@ -77,19 +77,16 @@ public sealed class UniqueBackfillTests
         await watched.PassAsync(60); // the merges end
         var partitions = watched.Book.Checked.Partitions;
 
-        var (all, whole) = await ListAsync(BackfillPlace.Start, mostSorted: 8000);
-        var (sliced, once) = await ListAsync(BackfillPlace.Start, mostSorted: 16);
-        var (rest, resumed) = await ListAsync(all[^11].Reached, mostSorted: 16);
+        var (all, whole) = await ListAsync(BackfillPlace.Start);
+        var (rest, resumed) = await ListAsync(all[^11].Reached);
 
-        Assert.Equal(all, sliced);
         Assert.Equal(all[^10..], rest);
-        Assert.InRange(once, 1, whole);
         Assert.InRange(resumed, 1, whole / 2);
 
-        async Task<(List<ListedStream> Streams, long Entries)> ListAsync(BackfillPlace start, int mostSorted)
+        async Task<(List<ListedStream> Streams, long Entries)> ListAsync(BackfillPlace start)
         {
             var before = watched.Entries;
-            return (await new BackfillListing(partitions, "user", start).ReadAsync(mostSorted, default).ToListAsync(),
+            return (await BackfillListing.ReadAsync(partitions, "user", start, default).ToListAsync(),
                 watched.Entries - before);
         }
     });

@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Tests.Upgrading;
 
@@ -68,7 +69,7 @@ public sealed class MigrationTests
         await using var stored = await _stores.Builder().Setup.OpenStoresAsync(default);
 
         var refused = await Assert.ThrowsAsync<DaybookException>(
-            () => new LevelRaise(stored, Scheduling.Scheduler.ThreadPool, _stores.Time).RunAsync(default).AsTask());
+            () => new LevelRaise(stored, Scheduler.ThreadPool, _stores.Time).RunAsync(default).AsTask());
 
         Assert.Contains("Start the upgraded application first", refused.Message, StringComparison.Ordinal);
         Assert.Equal(OldRecord, await _stores.RecordAsync(BookKeys.Naming));

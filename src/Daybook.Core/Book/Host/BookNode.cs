@@ -35,15 +35,10 @@ internal sealed class BookNode(
 
     public required Opening<StoredBook> Storage { private get; init; }
 
-    public required CurrentLevel CurrentLevel { private get; init; }
-
     public required ServingWatch Serving { get; init; }
 
     /// <inheritdoc cref="BuildLeads.Of"/>
     public required Func<int[]?> Leads { get; init; }
-
-    /// <inheritdoc cref="Core.Log.CurrentLevel"/>
-    public Version Level => CurrentLevel.Value;
 
     /// <summary>The book's stores; null until they are open.</summary>
     public StoredBook? Stores => Storage.Value;

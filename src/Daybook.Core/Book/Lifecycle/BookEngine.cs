@@ -34,7 +34,7 @@ internal sealed class BookEngine
         Level = new CurrentLevel(Storage, scheduler);
         _leads = new ProjectionLeads(Storage, options.Partitions, plan.IsSpread, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
-        Ids = new IdChecks(plan, Storage, Level);
+        Ids = new IdChecks(plan, Storage);
         Progress = Parts.Own(new BookProgress(Storage, plan.Jobs, plan.Logger)
         {
             Import = Upgrade.ReactionStartingAsync,
@@ -66,7 +66,7 @@ internal sealed class BookEngine
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         _closing.Token.Register(() => Network?.Close());
         Ids.Connect(Router, remote, Services);
-        var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote, Level);
+        var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs,
             new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout) { MayExist = Projections.MayHave });
         Projections.Owners = partitions;
@@ -117,7 +117,6 @@ internal sealed class BookEngine
 
     private ReadModelSite Site => new(() => Plan.Options.Partitions, Plan.IsSpread)
     {
-        Level = () => Storage.Value is null ? null : Level.Value,
         Leads = _leads,
         KeepsOrder = (projection, token) => Plan.KeptOrders.HasAsync(projection, Storage.TriedAsync, token),
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
@@ -244,7 +243,6 @@ internal sealed class BookEngine
             Ownership = Services.Ownership,
             CoordinatorAsync = CoordinatorAsync,
             Storage = Storage,
-            CurrentLevel = Level,
             Serving = new ServingWatch(this, Network is null ? null : _agreement),
             Leads = () => BuildLeads.Of(Projections),
         };

@@ -10,20 +10,18 @@ internal sealed class IdChecks
 {
     private readonly BookPlan _plan;
     private readonly Opening<StoredBook> _storage;
-    private readonly CurrentLevel _level;
     private ClusterSurvey? _cluster;
 
-    public IdChecks(BookPlan plan, Opening<StoredBook> storage, CurrentLevel level)
+    public IdChecks(BookPlan plan, Opening<StoredBook> storage)
     {
         _plan = plan;
         _storage = storage;
-        _level = level;
         var scope = plan.Options.CommandIdScope;
         if (plan.Map.Count == 1 || (!plan.IsSpread && scope == CommandIdScope.Partition))
             return;
         Directory = new IdDirectory(plan.Map, scope, plan.IsSpread)
         {
-            Period = plan.ClaimsIds ? new KnownPeriod(storage, level, plan.Options.CommandRetention, plan.Scheduler, plan.Time) : null,
+            Period = plan.ClaimsIds ? new KnownPeriod(storage, plan.Options.CommandRetention, plan.Scheduler, plan.Time) : null,
         };
     }
 

@@ -26,7 +26,7 @@ internal sealed class OwnersFeeds(IPartitionClient owners, Guid book, BookClosin
         PartitionId partition, JournalOffset wanted, Func<RangeFilter?>? filter, CancellationToken cancellationToken)
     {
         var range = await owners.RecordedRangeAsync(partition, cancellationToken).ConfigureAwait(false);
-        return new MeasuredFeed(partition, range.Start, range.End, (from, most, token) => filter is not null && range.TakesFilters
+        return new MeasuredFeed(partition, range.Start, range.End, (from, most, token) => filter is not null
             ? RangeFilter.ReadAsync(filter, now => ReadAsync(partition, from, most.Records, now, token))
             : ReadAsync(partition, from, most.Records, null, token));
     }

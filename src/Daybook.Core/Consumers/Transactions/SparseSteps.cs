@@ -20,7 +20,7 @@ internal sealed class SparseSteps(IStepSource journals, JournalExtent[] extents,
         var lanes = extents.Select((extent, i) => (Partition: new PartitionId(i), Extent: extent)).ToList();
         var backlog = lanes.Sum(lane => lane.Extent.End.Value - from.NextOf(lane.Partition).Value);
         if (backlog < LeastBacklog || lanes.Exists(lane =>
-            !lane.Extent.TakesFilters || lane.Extent.MayEndLater || from.LowestOf(lane.Partition) < lane.Extent.CopiedEnd))
+            lane.Extent.MayEndLater || from.LowestOf(lane.Partition) < lane.Extent.CopiedEnd))
             return false;
         var (allowance, selects) = (Math.Min(backlog / 8, MostSurveyed), readers.Rules.Selects!);
         foreach (var (partition, _) in lanes)

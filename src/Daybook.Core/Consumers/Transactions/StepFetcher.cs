@@ -56,7 +56,7 @@ internal sealed class StepFetcher(IStepSource source, TransactionReaders readers
             if (_reading[i] is not null || !merge.Wants(lane) || _memory.Reserve(lane) is not { } size)
                 continue;
             // Among the records that re-partitioning placed, any may be a part of a transaction that a census has counted.
-            var ranges = lane.Extent.TakesFilters && lane.Read >= lane.Extent.CopiedEnd ? readers.Rules.Ranges : null;
+            var ranges = lane.Read >= lane.Extent.CopiedEnd ? readers.Rules.Ranges : null;
             _ = RaiseAsync(_reading[i] = FetchAsync(lane.Partition, lane.Read, size, readers.Rules.Limit, ranges, _stop.Token));
         }
     }

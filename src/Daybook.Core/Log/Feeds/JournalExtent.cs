@@ -1,5 +1,3 @@
-using Daybook.Coordination;
-
 namespace Daybook.Core.Log;
 
 /// <summary>What a reader by transaction must know of a journal before it starts.</summary>
@@ -15,12 +13,12 @@ internal sealed record JournalExtent(
     public bool MayEndLater { get; init; }
 
     /// <inheritdoc cref="FeedRange.TakesFilters"/>
-    public bool TakesFilters { get; init; }
+    public bool TakesFilters { get; init; } = true;
 
     /// <summary>Whether whole records may be missing, and not only their events.</summary>
     public bool MayLackRecords => Start.Value > 0 || BeganWithoutEvents;
 
     public static JournalExtent Of(PartitionId partition, JournalManifest manifest, JournalOffset end, FormerPositions? former) => new(
         manifest.Start, end, former?.CopiedEndOf(partition) ?? default, former?.Book ?? Guid.Empty,
-        manifest.BeganWithoutEvents) { TakesFilters = manifest.WritesAt >= BookLevels.V03 };
+        manifest.BeganWithoutEvents);
 }

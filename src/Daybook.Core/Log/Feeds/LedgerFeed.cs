@@ -194,9 +194,9 @@ internal sealed class LedgerFeed : IEventFeed
 /// <param name="End">The offset after the last.</param>
 internal sealed record FeedRange(JournalOffset Start, JournalOffset End)
 {
-    /// <summary>Whether a request to this owner, or to a later one, may carry a <see cref="RangeFilter"/>.</summary>
-    public bool TakesFilters { get; init; }
+    /// <summary>Tells a process of 0.6.0 that its requests may carry a <see cref="RangeFilter"/>.</summary>
+    public bool TakesFilters { get; init; } = true;
 
-    /// <summary>Whether this owner, and any later one, can search rejections by user and time.</summary>
-    public bool SearchesRejections { get; init; }
+    /// <summary>Tells it that the owner can search rejections by user and time.</summary>
+    public bool SearchesRejections { get; init; } = true;
 }

@@ -35,9 +35,6 @@ internal sealed class CurrentLevel(Opening<StoredBook> storage, Scheduler schedu
         }
     }
 
-    public ValueTask ReachedAsync(Version level, CancellationToken cancellationToken) =>
-        _raised.WaitForAsync(() => Value >= level, cancellationToken);
-
     /// <summary>Waits until the book has a higher level than the given one, and returns that.</summary>
     public async ValueTask<Version> AboveAsync(Version level, CancellationToken cancellationToken)
     {

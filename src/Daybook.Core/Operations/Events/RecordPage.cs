@@ -60,8 +60,6 @@ internal sealed record RecordPage(
             return new RecordPage([], Start: range.Start.Value, End: range.End.Value);
         }
         var filter = RangeFilter.OfPrefix(arguments.Text("prefix"), arguments.Text("type"), arguments.Text("tenant"));
-        if (filter is not null && !(await partitions.RecordedRangeAsync(partition, cancellationToken).ConfigureAwait(false)).TakesFilters)
-            filter = null;
         using var timeout = new CancellationTokenSource(s_longestWait, book.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         var request = new FeedRpc(partition, new JournalOffset(from), arguments.Optional<int>("count") ?? MaxEvents) { Filter = filter };

@@ -71,7 +71,7 @@ internal sealed class IdDirectory(PartitionMap map, CommandIdScope scope, bool i
         }
         return new IdSurvey([.. members.Where(IsCurrent).Select(member => member!.Partition)], hits)
         {
-            IsClaiming = Period?.IsClaiming == true,
+            IsClaiming = Period is not null,
         };
     }
 

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Scheduling;
 
@@ -9,20 +8,15 @@ namespace Daybook.Core.Partition;
 /// ends the period, and then surveys all owners before it records an id. Thread-safe.
 /// </summary>
 /// <param name="storage">The book.</param>
-/// <param name="level">Its level.</param>
 /// <param name="retention">See <see cref="DaybookOptions.CommandRetention"/>.</param>
 /// <param name="scheduler">Runs what waits.</param>
 /// <param name="time">Measures the age of the period.</param>
-internal sealed class KnownPeriod(
-    Opening<StoredBook> storage, CurrentLevel level, TimeSpan retention, Scheduler scheduler, TimeProvider time)
+internal sealed class KnownPeriod(Opening<StoredBook> storage, TimeSpan retention, Scheduler scheduler, TimeProvider time)
 {
     private readonly AsyncLock _reading = new(scheduler);
     private volatile View _view = new(null, TimeSpan.Zero, ReadAt: 0, Doubts: 0, Surveys: 0);
     private long _doubts;
     private long _surveys;
-
-    /// <summary>Whether this process claims ids. It never stops doing so.</summary>
-    public bool IsClaiming => level.Value >= BookLevels.V06;
 
     /// <summary>The age at which all ids without a claim are past the retention. An earlier clearance may still be used at first.
     /// </summary>
@@ -54,13 +48,7 @@ internal sealed class KnownPeriod(
     }
 
     /// <summary>Call it after a journal was taken over, and before its owner serves. Surveys may have gone to the previous owner.</summary>
-    public async Task ArriveAsync(CancellationToken cancellationToken)
-    {
-        if (!IsClaiming)
-            await level.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        if (IsClaiming)
-            await ReadAsync(cancellationToken).ConfigureAwait(false);
-    }
+    public Task ArriveAsync(CancellationToken cancellationToken) => ReadAsync(cancellationToken).AsTask();
 
     /// <summary>The id of a reaction or timer is remembered for ever, and no attempt is older than its cause.</summary>
     private bool Covers(View view, long cause) => view.Period switch

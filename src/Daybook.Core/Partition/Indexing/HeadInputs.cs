@@ -41,4 +41,8 @@ internal sealed class ListRequest(string prefix, ListCursor from) : Request<List
 
 /// <summary>Where a listing of a partition's streams continues. The default value is its beginning, and stands for its end too.</summary>
 /// <param name="After">The last name so far. It holds for any owner.</param>
-internal readonly record struct ListCursor(string? After);
+internal readonly record struct ListCursor(string? After)
+{
+    /// <summary>A field of the request that no owner uses since level 0.3.0.</summary>
+    public int Place { get; init; }
+}

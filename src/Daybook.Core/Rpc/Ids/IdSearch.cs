@@ -23,7 +23,7 @@ internal sealed class IdSearch(IdDirectory directory, IIdPeers peers, ClusterSur
         var shard = directory.ShardOf(query.Id);
         using (shard.Enter())
             shard.Open(clearance);
-        if (directory.Period is { IsClaiming: true } period)
+        if (directory.Period is { } period)
         {
             if (await ClaimAsync(clearance).ConfigureAwait(false) is { } found)
                 return found;

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Scheduling;
 
@@ -8,7 +7,7 @@ namespace Daybook.Core.Rpc;
 /// Gets the bounds of other processes' partitions with one request to each process, for all readers that need them at the same time.
 /// Safe for many threads.
 /// </summary>
-internal sealed class OwnerBounds(RemotePartitions owners, CurrentLevel level, Scheduler scheduler)
+internal sealed class OwnerBounds(RemotePartitions owners, Scheduler scheduler)
 {
     private readonly Lock _lock = new();
 
@@ -18,7 +17,7 @@ internal sealed class OwnerBounds(RemotePartitions owners, CurrentLevel level, S
     /// <summary>Gets what a <see cref="BoundRpc"/> would, and fails only as a request to that partition does.</summary>
     public async ValueTask<SequenceBound> OfAsync(PartitionId partition, SequenceNumber wanted, CancellationToken cancellationToken)
     {
-        while (level.Value >= BookLevels.V06)
+        while (true)
         {
             var round = Join(partition, wanted, out var isNew);
             if (isNew)

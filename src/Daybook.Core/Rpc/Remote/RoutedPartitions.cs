@@ -7,10 +7,10 @@ using Daybook.Projections;
 namespace Daybook.Core.Rpc;
 
 /// <summary>Asks partitions that are owned in this process by reference, and the others through the network.</summary>
-internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionClient here, RemotePartitions elsewhere, CurrentLevel level)
+internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionClient here, RemotePartitions elsewhere)
     : IPartitionClient
 {
-    private readonly OwnerBounds _bounds = new(elsewhere, level, router.Scheduler);
+    private readonly OwnerBounds _bounds = new(elsewhere, router.Scheduler);
 
     public PartitionMap Map => router.Map;
 
@@ -18,9 +18,6 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     public RemotePartitions Remote => elsewhere;
 
     public PartitionRouter Router => router;
-
-    /// <summary>Whether the book's level allows requests that cover all partitions of a process.</summary>
-    public bool AsksByProcess => level.Value >= BookLevels.V06;
 
     private Func<WriteRequest, WindowSlot, ValueTask<Outcome>> Route => field ??= RouteAsync;
 

@@ -5,9 +5,6 @@ namespace Daybook.Projections;
 /// <param name="IsSpread">Whether several processes own partitions at the same time.</param>
 internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
 {
-    /// <summary>Returns the book's level; null while that is not known.</summary>
-    public Func<Version?> Level { get; init; } = static () => null;
-
     /// <summary>Returns whether a version may continue a build that an earlier release began in another order.</summary>
     public Func<ProjectionId, CancellationToken, ValueTask<bool>> KeepsOrder { get; init; } = static (_, _) => new(false);
 

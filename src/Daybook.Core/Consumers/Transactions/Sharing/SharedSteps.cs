@@ -39,7 +39,7 @@ internal sealed class SharedSteps
     }
 
     /// <summary>Whether the polls keep <see cref="HeadOf"/> current for the partitions of other processes.</summary>
-    public bool PollsOwners => _routed is { AsksByProcess: true };
+    public bool PollsOwners => _routed is not null;
 
     /// <returns>Null in a client of silos, which owns no partitions and does not know the book's level.</returns>
     public static SharedSteps? For(IPartitionClient partitions, MemoryAccount memory, TimeProvider time) => partitions switch

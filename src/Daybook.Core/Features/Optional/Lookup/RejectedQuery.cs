@@ -18,24 +18,29 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
 
     public override bool Writes => false;
 
-    public override bool MayBeSlow => records > DefaultRecords;
+    public override bool MayBeSlow => Filter is not null && records > DefaultRecords;
 
     /// <summary>The only tenant whose commands are wanted; null for all.</summary>
     public string? Tenant { get; init; }
 
-    public RejectedFilter Filter { get; init; } = RejectedFilter.All;
+    /// <summary>Only with a filter does the response carry users, aggregates and the next offset.</summary>
+    public RejectedFilter? Filter { get; init; }
 
     public static RejectedQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadCount())
     {
-        Tenant = ReadOptional(ref decoder),
-        Filter = new RejectedFilter(ReadOptional(ref decoder), decoder.ReadTime(), decoder.ReadTime(), Math.Max(0, decoder.ReadInt64())),
+        Tenant = decoder.AtEnd ? null : ReadOptional(ref decoder),
+        Filter = decoder.AtEnd ? null
+            : new RejectedFilter(ReadOptional(ref decoder), decoder.ReadTime(), decoder.ReadTime(), Math.Max(0, decoder.ReadInt64())),
     };
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
         encoder.WriteVarint(records);
-        encoder.WriteText(Tenant);
+        if (Tenant is not null || Filter is not null)
+            encoder.WriteText(Tenant);
+        if (Filter is null)
+            return;
         encoder.WriteText(Filter.User);
         encoder.WriteInt64(Filter.Since.UtcTicks);
         encoder.WriteInt64(Filter.Until.UtcTicks);
@@ -44,7 +49,7 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
 
     public override ValueTask<RejectedReport> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Router.Closing.EndsAsync(
-            (id, token) => new RejectedScan(Tenant, Filter).RunAsync(owner.Router.OwnerOf(id), records, token),
+            (id, token) => new RejectedScan(Tenant, Filter ?? RejectedFilter.All).RunAsync(owner.Router.OwnerOf(id), records, token),
             Partition, cancellationToken);
 
     public override RejectedReport ReadResponse(ref RecordDecoder decoder)
@@ -54,13 +59,13 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
         {
             var command = new RejectedCommand(decoder.ReadGuid(), decoder.ReadTime(), (ulong)decoder.ReadInt64(), decoder.ReadText(),
                 ReadOptional(ref decoder), ReadOptional(ref decoder), decoder.ReadByte() == 1);
-            commands[i] = command with
+            commands[i] = Filter is null ? command : command with
             {
                 User = ReadOptional(ref decoder), Aggregates = RejectedCommand.NamesIn(decoder.ReadText()),
                 HasAllAggregates = decoder.ReadByte() == 1,
             };
         }
-        return new(commands) { Next = decoder.ReadVarint() is > 0 and var next ? next : null };
+        return new(commands) { Next = Filter is not null && decoder.ReadVarint() is > 0 and var next ? next : null };
     }
 
     protected override void WriteResponse(RecordEncoder encoder, RejectedReport response)
@@ -75,11 +80,14 @@ internal sealed class RejectedQuery(PartitionId partition, int records) : RpcReq
             encoder.WriteText(command.Detail);
             encoder.WriteText(command.Stream);
             SentRecords.WriteFlag(encoder, command.HasPersonalDetail);
+            if (Filter is null)
+                continue;
             encoder.WriteText(command.User);
             encoder.WriteText(string.Join((char)RejectionHeaders.Separator, command.Aggregates!));
             SentRecords.WriteFlag(encoder, command.HasAllAggregates);
         }
-        encoder.WriteVarint(response.Next ?? 0);
+        if (Filter is not null)
+            encoder.WriteVarint(response.Next ?? 0);
     }
 
     private static string? ReadOptional(ref RecordDecoder decoder) => decoder.ReadText() is { Length: > 0 } text ? text : null;

@@ -15,7 +15,6 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
 
     public override bool Writes => false;
 
-    /// <summary>Set it only for an owner that <see cref="FeedRange.TakesFilters"/>.</summary>
     public RangeFilter? Filter { get; init; }
 
     public override bool MayBeSlow => true;

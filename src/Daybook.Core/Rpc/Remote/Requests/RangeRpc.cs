@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 
@@ -14,11 +13,7 @@ internal sealed class RangeRpc(PartitionId partition) : RpcRequest<FeedRange>(Rp
     public override ValueTask<FeedRange> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         var partition = owner.Router.OwnerOf(Partition);
-        var manifest = partition.Journal.Manifest;
-        return new(new FeedRange(manifest.Start, partition.Feed.Head)
-        {
-            TakesFilters = manifest.WritesAt >= BookLevels.V03, SearchesRejections = manifest.WritesAt >= BookLevels.V04,
-        });
+        return new(new FeedRange(partition.Journal.Manifest.Start, partition.Feed.Head));
     }
 
     public override FeedRange ReadResponse(ref RecordDecoder decoder) =>

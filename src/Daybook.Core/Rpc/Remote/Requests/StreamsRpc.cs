@@ -6,7 +6,7 @@ namespace Daybook.Core.Rpc;
 /// <summary>Some streams of a partition.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="prefix">What their names begin with.</param>
-/// <param name="from">The default, or what the page before has named.</param>
+/// <param name="from">The default, or what the page before has named. A name comes last.</param>
 internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCursor from)
     : RpcRequest<StreamPage>(RpcKind.Streams, partition)
 {
@@ -18,19 +18,14 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCurso
 
     public override bool MayBeSlow => true;
 
-    public static StreamsRpc Read(ref RecordDecoder decoder)
-    {
-        var partition = new PartitionId(decoder.ReadCount());
-        var prefix = decoder.ReadText();
-        decoder.ReadCount(); // unused
-        return new(partition, prefix, new ListCursor(ReadAfter(ref decoder)));
-    }
+    public static StreamsRpc Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), decoder.ReadText(), ReadCursor(decoder.ReadCount(), ref decoder));
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
         encoder.WriteText(prefix);
-        encoder.WriteVarint(0);
+        encoder.WriteVarint(from.Place);
         if (from.After is not null)
             encoder.WriteText(from.After);
     }
@@ -40,21 +35,20 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCurso
 
     public override StreamPage ReadResponse(ref RecordDecoder decoder)
     {
-        var epoch = new Epoch(decoder.ReadVarint());
-        decoder.ReadCount(); // unused
+        var (epoch, next) = (new Epoch(decoder.ReadVarint()), decoder.ReadCount());
         var streams = new StreamSummary[decoder.ReadCountOf(LeastStreamBytes)];
         for (var i = 0; i < streams.Length; i++)
         {
             var (stream, version, time) = (decoder.ReadStream(), new StreamVersion(decoder.ReadVarint()), decoder.ReadTime());
             streams[i] = new StreamSummary(stream, version, time.Ticks == 0 ? null : time);
         }
-        return new StreamPage(epoch, streams, new ListCursor(ReadAfter(ref decoder)));
+        return new StreamPage(epoch, streams, ReadCursor(next, ref decoder));
     }
 
     protected override void WriteResponse(RecordEncoder encoder, StreamPage response)
     {
         encoder.WriteVarint(response.Epoch.Value);
-        encoder.WriteVarint(0);
+        encoder.WriteVarint(response.Next.Place);
         encoder.WriteVarint(response.Streams.Count);
         foreach (var (stream, version, time) in response.Streams)
         {
@@ -66,5 +60,6 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCurso
             encoder.WriteText(response.Next.After);
     }
 
-    private static string? ReadAfter(ref RecordDecoder decoder) => decoder.AtEnd ? null : decoder.ReadText();
+    private static ListCursor ReadCursor(int place, ref RecordDecoder decoder) =>
+        new(decoder.AtEnd ? null : decoder.ReadText()) { Place = place };
 }
