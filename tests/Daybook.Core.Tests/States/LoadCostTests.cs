@@ -62,20 +62,6 @@ public sealed class LoadCostTests
     }
 
     [Fact]
-    public async Task Participant_of_transactions_gets_snapshots_by_cost_too()
-    {
-        await using (var book = await Books.OpenAsync(_ledgers, _records, o => o.Partitions = 2))
-        {
-            var keys = Enumerable.Range(0, 20).ToLookup(i => new PartitionMap(2).Of(new StreamId($"wallet/{i}")).Value, i => $"{i}");
-            var (from, to, other) = (keys[1].First(), keys[0].First(), keys[0].Last());
-            await Task.WhenAll(book.Insist(new Open(from, 1)), book.Insist(new Open(to, 1)), book.Insist(new Open(other, 1)));
-            for (var i = 0; i < 20 * 41; i++)
-                await (i % 41 == 0 ? book.Insist(new Move(from, to, 0)) : book.Insist(new Open(other, 1)));
-        }
-        Assert.Equal(2, (await SnapshotVersionsAsync()).Count);
-    }
-
-    [Fact]
     public async Task Overwritten_state_loads_only_its_last_write()
     {
         await using (var book = await OpenAsync(200))

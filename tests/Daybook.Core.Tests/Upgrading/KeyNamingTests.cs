@@ -35,7 +35,7 @@ public sealed class KeyNamingTests
             Assert.Equal(("cell/2.50", sum), await ReadAsync(book, 2.50m));
             await book.Send(new Add<decimal>(2.50m, 1));
         }
-        Assert.Equal("""{"format":1,"naming":"Preview","mixed":false}""", await RecordAsync());
+        Assert.Equal("""{"format":2,"naming":"Preview","mixed":false,"level":"0.6.0"}""", await RecordAsync());
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class KeyNamingTests
         await using var book = await _book.OpenAsync();
         Assert.Equal(("cell/11:21:05", null), await ReadAsync(book, s_time));
         Assert.Equal(("cell/2.5", null), await ReadAsync(book, 2.50m));
-        Assert.Equal("""{"format":1,"naming":"Exact","mixed":false}""", await RecordAsync());
+        Assert.Equal("""{"format":2,"naming":"Exact","mixed":false,"level":"0.6.0"}""", await RecordAsync());
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class KeyNamingTests
         Assert.Equal(("cell/2.50", 2), await ReadAsync(book, 2.50m));
         Assert.Equal(("cell/3.5", 3), await ReadAsync(book, 3.50m));
         Assert.Equal(("cell/4.5", 1), await ReadAsync(book, 4.50m));
-        Assert.Equal("""{"format":1,"naming":null,"mixed":true}""", await RecordAsync());
+        Assert.Equal("""{"format":2,"naming":null,"mixed":true,"level":"0.6.0"}""", await RecordAsync());
     }
 
     [Theory]

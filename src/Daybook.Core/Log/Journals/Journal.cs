@@ -184,7 +184,7 @@ internal sealed class Journal(
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         var before = Manifest;
         var changed = Side.WithoutDeleted(await change(before, record.Edit(Epoch, _version, cancellationToken)).ConfigureAwait(false));
-        if (before.HasAllHeads && !changed.HasAllHeads) // it was planned before a damaged run was dropped
+        if (before is { Level: not null, HasAllHeads: true } && !changed.HasAllHeads) // it was planned before a damaged run was dropped
             throw new DaybookException(ErrorCode.Unavailable,
                 $"The stream index of partition {identity.Partition} must be rebuilt before its journal can be changed; try again.");
         try

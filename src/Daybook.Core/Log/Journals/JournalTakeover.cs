@@ -170,7 +170,7 @@ internal sealed class JournalTakeover(
     /// <summary>A manifest that was rebuilt from the ledgers has no ceiling, and its last ledger may be empty.</summary>
     private async ValueTask<SequenceCeiling?> CeilingOfAsync(JournalManifest manifest, CancellationToken cancellationToken)
     {
-        if (_lastNumber is null && manifest is { Ceiling: null, Recent: [.., var before, _] })
+        if (_lastNumber is null && journal.Level is not null && manifest is { Ceiling: null, Recent: [.., var before, _] })
         {
             var closed = await ledgers.OpenAsync(before.Stored, cancellationToken).ConfigureAwait(false);
             await LastOfAsync(closed, cancellationToken).ConfigureAwait(false);

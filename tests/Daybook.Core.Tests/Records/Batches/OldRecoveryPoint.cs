@@ -17,12 +17,14 @@ internal sealed class OldRecoveryPoint(PartitionState state, JournalOffset offse
         using var first = new EntryBuilder(writer.Id, 0, offset, new RecordEncoder());
         WriteCommands(first);
         WriteTransactions(first);
-        WriteStreams(first, streams);
-        using var last = new EntryBuilder(writer.Id, 1, offset, new RecordEncoder());
-        last.Begin(RecordKind.RecoveryEnd);
-        last.Encoder.WriteVarint(streams.Count);
-        last.Complete();
-        foreach (var entry in new[] { first, last })
+        using var second = new EntryBuilder(writer.Id, 1, offset, new RecordEncoder());
+        EntryBuilder[] entries = _heads.Count > 0 ? [first, second] : [first];
+        if (_heads.Count > 0)
+            WriteStreams(first, streams);
+        entries[^1].Begin(RecordKind.RecoveryEnd);
+        entries[^1].Encoder.WriteVarint(streams.Count);
+        entries[^1].Complete();
+        foreach (var entry in entries)
         {
             entry.Encoder.Require(state.RecoveryFeatures);
             entry.Seal(epoch);
