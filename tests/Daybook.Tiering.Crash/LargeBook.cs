@@ -3,7 +3,6 @@ using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Embedded;
-using Daybook.Embedded.Coordination;
 using Daybook.Testing.Releases;
 
 namespace Daybook.Tiering.Crash;

@@ -1,9 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Embedded;
-using Daybook.Embedded.Coordination;
 using Daybook.Servers;
 using static Daybook.Cli.Tests.InProcessTool;
 

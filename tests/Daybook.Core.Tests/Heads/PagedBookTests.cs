@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Scheduling;
 using Daybook.Servers;

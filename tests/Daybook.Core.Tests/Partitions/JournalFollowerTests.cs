@@ -1,6 +1,4 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Heads;

@@ -1,6 +1,5 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Journals;
 using Daybook.Ledgers;

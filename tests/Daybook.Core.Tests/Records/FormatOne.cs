@@ -1,5 +1,3 @@
-using Daybook.Core.Tests.Engine;
-
 namespace Daybook.Core.Tests.Records;
 
 /// <summary>The fixtures of journal formats 1 and 2, which have every kind of record at least once.</summary>

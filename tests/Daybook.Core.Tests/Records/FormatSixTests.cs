@@ -4,7 +4,6 @@ using Daybook.Core.Common;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
-using Daybook.Servers;
 
 using static Daybook.Core.Tests.Records.FormatSix;
 

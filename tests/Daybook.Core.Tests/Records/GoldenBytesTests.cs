@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 

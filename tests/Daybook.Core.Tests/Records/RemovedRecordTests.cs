@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 

@@ -1,10 +1,7 @@
 using System.Text;
-using Daybook.Coordination;
 using Daybook.Core.Features;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
-using Daybook.Memory;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Tests.Subjects;

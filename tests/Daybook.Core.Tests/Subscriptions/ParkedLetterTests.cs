@@ -1,7 +1,4 @@
-using Daybook.Core.Log;
-using Daybook.Core.Tests.Reading;
 using Daybook.Core.Tests.Upgrading;
-using Daybook.Servers;
 
 namespace Daybook.Core.Tests.Subscriptions;
 

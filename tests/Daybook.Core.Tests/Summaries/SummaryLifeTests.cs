@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Servers;
 using static Daybook.Core.Tests.Summaries.SummaryBed;
 

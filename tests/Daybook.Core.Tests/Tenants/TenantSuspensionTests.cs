@@ -1,5 +1,4 @@
 using Daybook.Core.Tests.Remote;
-using Daybook.Core.Tests.Upgrading;
 using Daybook.Memory;
 using Daybook.Subjects;
 using Daybook.Testing;

@@ -1,5 +1,4 @@
 using System.Text;
-using Daybook.Coordination;
 using Daybook.Embedded.Coordination;
 using Daybook.Files;
 using Daybook.Testing.Faults;

@@ -2,9 +2,7 @@ using System.Text;
 using Daybook.Core.Common;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Core.Rpc;
-using Daybook.Memory;
 
 namespace Daybook.Postgres.Tests.Outbox;
 

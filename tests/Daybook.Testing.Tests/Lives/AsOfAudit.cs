@@ -69,8 +69,7 @@ internal sealed class AsOfAudit(Life life)
         return string.Join(", ", counted.Select(events => $"{events.Sum(each => each.Amount)} at version {events.Count}"));
     }
 
-    /// <summary>The streams of which every event was seen. A step may write events and delete them. A book that has not kept
-    /// the times of deleted events takes them to be in order.</summary>
+    /// <summary>The streams of which every event was seen. A step may write events and delete them.</summary>
     private async Task<Dictionary<string, List<SeenEvent>>> KnownAsync()
     {
         var known = new Dictionary<string, List<SeenEvent>>();

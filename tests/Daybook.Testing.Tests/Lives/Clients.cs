@@ -1,5 +1,4 @@
 using System.Globalization;
-using Daybook.Coordination;
 
 namespace Daybook.Testing.Tests.Lives;
 

@@ -1,7 +1,5 @@
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Embedded.Tests.Truncation;
-using Daybook.Memory;
 using Daybook.Tiering.Tests.Support;
 
 namespace Daybook.Tiering.Tests.Repartitioning;

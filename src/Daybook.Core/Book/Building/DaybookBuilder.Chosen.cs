@@ -63,10 +63,26 @@ public sealed partial class DaybookBuilder
     internal DaybookOptions Options { get; } = new();
 
     /// <summary>Opens the ledgers; null while none were chosen.</summary>
-    internal Func<CancellationToken, ValueTask<ILedgerStore>>? Ledgers { get; private set; }
+    internal Func<CancellationToken, ValueTask<ILedgerStore>>? Ledgers
+    {
+        get;
+        private set
+        {
+            field = value;
+            Setup.OpenUnmigrated = null;
+        }
+    }
 
     /// <summary>Opens the coordinator; null while none was chosen.</summary>
-    internal Func<CancellationToken, ValueTask<ICoordinator>>? Coordinator { get; private set; }
+    internal Func<CancellationToken, ValueTask<ICoordinator>>? Coordinator
+    {
+        get;
+        private set
+        {
+            field = value;
+            Setup.OpenUnmigrated = null;
+        }
+    }
 
     /// <summary>Whether the book may open with a key store that has none of its keys.</summary>
     internal bool AllowsMissingKeys { get; set; }

@@ -240,7 +240,6 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     {
         ArgumentNullException.ThrowIfNull(open);
         Ledgers = open;
-        Setup.OpenUnmigrated = null;
         return this;
     }
 
@@ -250,7 +249,6 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     {
         ArgumentNullException.ThrowIfNull(open);
         Coordinator = open;
-        Setup.OpenUnmigrated = null;
         return this;
     }
 
@@ -375,8 +373,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Time = time ?? TimeProvider.System,
             Logging = logging ?? NullLoggerFactory.Instance,
             Seams = seams,
-            Agree = Setup.Extension is null ? null : Setup.Extension.AgreeAsync,
-            CheckAgreed = Setup.Extension is null ? null : Setup.Extension.CheckAgreedAsync,
+            Extension = Setup.Extension,
         };
         foreach (var feature in seams.Features)
             feature.Prepare(this, plan);

@@ -35,7 +35,7 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     private bool SendsCommands => plan.Seams.Network is not null;
 
     /// <summary>Whether the model gets its plugins from the book. The <see cref="BookAgreement"/> then completes a migration.</summary>
-    private bool AwaitsPlugins => plan.Agree is not null && SendsCommands;
+    private bool AwaitsPlugins => plan.Extension is not null && SendsCommands;
 
     /// <summary>Checks the model that the process starts with, and writes nothing.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is refused.</exception>

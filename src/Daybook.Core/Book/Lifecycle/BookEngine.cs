@@ -30,7 +30,7 @@ internal sealed class BookEngine
         var stores = new StoreOpening(plan, RequireConsumersAsync);
         Storage = Parts.Own(
             new Opening<StoredBook>("store of the book", stores.OpenAsync, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
-        _agreement = new BookAgreement(plan.Agree, Storage);
+        _agreement = new BookAgreement(plan.Extension is { } plugins ? plugins.AgreeAsync : null, Storage);
         Level = new CurrentLevel(Storage, scheduler);
         _leads = new ProjectionLeads(Storage, options.Partitions, plan.IsSpread, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);

@@ -43,11 +43,8 @@ internal sealed record BookPlan
 
     public required BookSeams Seams { get; init; }
 
-    /// <summary>Has this process serve what the processes of the book have agreed on; null when there is nothing to agree on.</summary>
-    public Func<StoredBook, bool, CancellationToken, ValueTask>? Agree { get; init; }
-
-    /// <inheritdoc cref="IBookExtension.CheckAgreedAsync"/>
-    public Func<StoredBook, CancellationToken, ValueTask>? CheckAgreed { get; init; }
+    /// <summary>The host of the book's plugins; null if it has none.</summary>
+    public IBookExtension? Extension { get; init; }
 
     public PartitionMap Map => field ??= PartitionMap.For(Options);
 

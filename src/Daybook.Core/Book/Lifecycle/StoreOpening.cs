@@ -64,8 +64,8 @@ internal sealed partial class StoreOpening(BookPlan plan, Func<CancellationToken
         await admission.CheckProcessAsync(cancellationToken).ConfigureAwait(false);
         if (migrates)
             await requireConsumersAsync(cancellationToken).ConfigureAwait(false);
-        if (migrates && plan.CheckAgreed is { } checkPlugins)
-            await checkPlugins(storage, cancellationToken).ConfigureAwait(false);
+        if (migrates && plan.Extension is { } plugins)
+            await plugins.CheckAgreedAsync(storage, cancellationToken).ConfigureAwait(false);
         return admission;
     }
 

@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Model;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 

@@ -1,5 +1,3 @@
-using Daybook.Coordination;
-
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>Pauses and resumes consumers while the shop is busy. A pause lasts through the steps that follow.</summary>

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Testing.Clusters;
 using Xunit.Abstractions;
 

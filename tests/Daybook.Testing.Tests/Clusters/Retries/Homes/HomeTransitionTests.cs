@@ -1,5 +1,3 @@
-using Daybook.Coordination;
-
 namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>Ids that were recorded without a claim keep their one effect, and the survey ends once they are past the retention.</summary>
