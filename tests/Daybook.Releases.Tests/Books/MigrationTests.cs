@@ -8,12 +8,18 @@ namespace Daybook.Releases.Tests.Books;
 /// <summary>The first start of this version on a book below level 0.6.0.</summary>
 public sealed class MigrationTests
 {
-    public static TheoryData<string, string> Books =>
-        Unmigrated(SampleCatalog.Names.Where(name => !name.EndsWith("-postgres", StringComparison.Ordinal)));
+    public static TheoryData<string, string> Books => Unmigrated(InFolders);
+
+    /// <summary>The sample <c>archive</c> opens its ledger store for writing itself, instead of leaving that to <c>UseEmbedded</c>.
+    /// </summary>
+    public static TheoryData<string, string> Embedded => Unmigrated(InFolders.Except(["archive"]));
 
     public static TheoryData<string, string> Accounts => Unmigrated("accounts");
 
     public static TheoryData<string, string> WithShapes => new() { { "0.2.0", "killed" }, { "0.5.0", "accounts" } };
+
+    private static IEnumerable<string> InFolders =>
+        SampleCatalog.Names.Where(name => !name.EndsWith("-postgres", StringComparison.Ordinal));
 
     [Theory, MemberData(nameof(Accounts))]
     public async Task First_start_raises_the_book_and_its_journals_to_0_6_0(string release, string name)
@@ -28,7 +34,7 @@ public sealed class MigrationTests
         Assert.Empty(status.PendingSteps);
     }
 
-    [SkippableTheory, MemberData(nameof(Books))]
+    [SkippableTheory, MemberData(nameof(Embedded))]
     public async Task Start_that_a_consumer_refuses_changes_nothing(string release, string name)
     {
         using var fixture = new Fixture(release, name);
@@ -168,7 +174,7 @@ public sealed class MigrationTests
 
     public sealed record Note(string Text);
 
-    [Projection("unfit")]
+    [Projection("unfit", Order = ProjectionOrder.ByPartition)]
     public sealed class Unfit : IDocumentProjection<Note>
     {
         public Unfit() => throw new DaybookException(ErrorCode.InvalidArgument, "This projection can never run.");
