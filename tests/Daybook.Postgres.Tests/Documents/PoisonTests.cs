@@ -18,14 +18,11 @@ public sealed class PoisonTests(SharedPostgres postgres)
         var writer = sink.Writer(new Notes());
         await writer.StartAsync(default, new Epoch(1));
 
-        foreach (var (bad, why) in new (Note, string)[] { (new Number(double.NaN), "infinity") })
-        {
-            var poison = await Assert.ThrowsAsync<PoisonEventException>(
-                () => writer.ApplyAsync(Batches.Of(0, new Text("fine"), bad, new Text("fine too"))).AsTask());
-            Assert.Equal(new JournalOffset(1), poison.Recorded.Position.Offset);
-            Assert.Contains(why, poison.Message, StringComparison.Ordinal);
-            Assert.Null(await sink.ReadModel(new Notes()).GetAsync("0"));
-        }
+        var poison = await Assert.ThrowsAsync<PoisonEventException>(
+            () => writer.ApplyAsync(Batches.Of(0, new Text("fine"), new Number(double.NaN), new Text("fine too"))).AsTask());
+        Assert.Equal(new JournalOffset(1), poison.Recorded.Position.Offset);
+        Assert.Contains("infinity", poison.Message, StringComparison.Ordinal);
+        Assert.Null(await sink.ReadModel(new Notes()).GetAsync("0"));
         await writer.ApplyAsync(Batches.Of(0, new Text("fine")));
         Assert.Equal(new Text("fine"), await sink.ReadModel(new Notes()).GetAsync("0"));
     }
