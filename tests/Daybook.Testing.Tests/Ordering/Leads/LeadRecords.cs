@@ -1,18 +1,25 @@
+using System.Text;
 using Daybook.Coordination;
 using Daybook.Core.Log;
 
 namespace Daybook.Testing.Tests.Ordering;
 
-/// <summary>Watches a simulated book's record of leads.</summary>
+/// <summary>Prepares and watches a simulated book's record of leads.</summary>
 internal sealed class LeadRecords
 {
     private ICoordinator _records = null!;
+
+    /// <summary>The entries with which the record begins; null for no record.</summary>
+    public string? Entries { get; init; }
 
     /// <summary>Reads of the record.</summary>
     public int Reads { get; private set; }
 
     /// <summary>Attempts to write it.</summary>
     public int Writes { get; private set; }
+
+    public static string Entry(string projection, int partition) =>
+        $$"""{"name":"{{projection}}","partition":{{partition}},"above":0,"shift":0}""";
 
     /// <summary>Call it once for each process.</summary>
     public ICoordinator Wrap(ICoordinator records) => new Watched(_records = records, this);
@@ -22,10 +29,14 @@ internal sealed class LeadRecords
 
     private sealed class Watched(ICoordinator records, LeadRecords watch) : ICoordinator
     {
-        public ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default)
+        public async ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default)
         {
             watch.Reads += key == BookKeys.Leads ? 1 : 0;
-            return records.ReadAsync(key, cancellationToken);
+            var record = await records.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+            if (record is not null || key != BookKeys.Leads || watch.Entries is not { } entries)
+                return record;
+            var first = Encoding.UTF8.GetBytes($$"""{"format":1,"projections":[{{entries}}]}""");
+            return await records.CreateAsync(key, first, cancellationToken).ConfigureAwait(false);
         }
 
         public ValueTask<CoordinationRecord> CreateAsync(
