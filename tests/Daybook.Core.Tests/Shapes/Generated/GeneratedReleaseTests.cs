@@ -130,8 +130,8 @@ public sealed class GeneratedReleaseTests(ITestOutputHelper output)
 
             var lost = stored.Select(json => WhyUnreadable(json) is { } why ? $"{json} was read before: {why}" : null);
             var misread = Enumerable.Range(0, ValuesPerRelease).Select(_ => newer.Write()).Where(json => WhyUnreadable(json) is null)
-                .Select(json => Misreading(json, [newer.Read(json)]))
-                .Where(fault => fault?.EndsWith("meaning.", StringComparison.Ordinal) == true);
+                .Where(json => Misreading(json, []) is null && !SpecValues.AreSame(Read(json), newer.Read(json))) // that may be an object
+                .Select(json => Misreading(json, [newer.Read(json)]));
             return lost.Concat(misread).FirstOrDefault(fault => fault is not null);
         }
 

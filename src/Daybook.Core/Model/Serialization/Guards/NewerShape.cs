@@ -42,11 +42,12 @@ internal sealed class NewerShape
         }
     }
 
-    /// <summary>Only null or a parameter's default says what a value without the member means. A setter does not.</summary>
+    /// <summary>Only null or a parameter's default says what a value without the member means. A setter does not,
+    /// unless the code omits the member itself.</summary>
     private static IEnumerable<ShapeChange> Removals(Shape stored, Shape code, string path) =>
         from member in code.Members
         where stored.Member(member.Name) is null && !ShapeComparison.WasAbstract(stored)
-        where member.Shape.Kind != ShapeKind.Nullable && member.Facts?.Null != true
+        where member.Shape.Kind != ShapeKind.Nullable && member.Facts is not ({ Null: true } or { Omitted: true })
         where member.Property?.AssociatedParameter is not { HasDefaultValue: true, IsMemberInitializer: false }
         select FactComparison.Change(ShapeComparison.PathOf(path, member.CodeName), "is missing, because that release has removed it.")
             .Showing(stored, ShapeSign.Lacks, member.Name);

@@ -80,8 +80,12 @@ internal sealed class ValueGuard(TypeShape code, NewerShape[] newer, Shape[] old
 
     /// <summary>If the same JSON has another meaning in the two releases, nothing tells which one has written it.</summary>
     private static string? ChangeIn(JsonElement value, NewerShape writer, bool isOwn, bool isOld) => Array.Find(writer.Changes,
-        change => (change.Effect is ShapeEffect.Meaning or ShapeEffect.Misread || !(isOld || (isOwn && change.Sign == ShapeSign.Value)))
+        change => (change.Effect is ShapeEffect.Meaning or ShapeEffect.Misread || !(isOld || (isOwn && ShowsInOwn(change))))
             && change.Affects(writer.Shape, value))?.Cause;
+
+    /// <summary>Whether the code's own values have the sign of a change too. A quoted number is written back without its quotes.</summary>
+    private static bool ShowsInOwn(ShapeChange change) =>
+        change is { Sign: ShapeSign.Value } or { Sign: ShapeSign.Unfit, Code.Facts.Quoted: true };
 
     private string? AdditionIn(JsonElement value, NewerShape writer) =>
         UnreadMembers.In(value, code.Shape, writer.Shape).Find(member => member.Value == UnreadValue.Significant).Path is { } path
