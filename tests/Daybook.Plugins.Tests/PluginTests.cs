@@ -36,7 +36,7 @@ public sealed class PluginTests
     public async Task Second_creation_event_of_a_plugin_fails_its_command()
     {
         using var folder = new PluginFolder();
-        folder.Write("stock", "1.0", Stock.First.Replace("Item Apply(", "Item Plus(", StringComparison.Ordinal));
+        folder.Write("stock", "1.0", Stock.First.Replace("public Item Apply(", "// public Item Apply(", StringComparison.Ordinal));
         await using var book = await new DaybookBuilder().UseMemory().AddPlugins(folder.Root).OpenAsync();
         await book.AddAsync("nail", 2);
 
