@@ -1,6 +1,5 @@
 using System.Globalization;
 using Daybook.Core.Features;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Embedded;
 using Daybook.Testing.Releases;

@@ -1,7 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
-using Daybook.Core.Tests.Upgrading;
 using Xunit.Abstractions;
 
 namespace Daybook.Core.Tests.AsOf;

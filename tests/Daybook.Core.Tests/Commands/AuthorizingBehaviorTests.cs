@@ -48,7 +48,7 @@ public sealed class AuthorizingBehaviorTests
     public async Task Later_behavior_can_deny_the_retry() =>
         Assert.IsType<Outcome.Rejected>(await RetryAsync<LoginQuota>("sold-out", book => book.AddBehavior<Gate>()));
 
-    private async Task<Outcome> RetryAsync<TBehavior>(object failure, Action<DaybookBuilder>? addLater = null)
+    private static async Task<Outcome> RetryAsync<TBehavior>(object failure, Action<DaybookBuilder>? addLater = null)
         where TBehavior : Limit
     {
         var (script, id) = (new Script(), Books.NewId());

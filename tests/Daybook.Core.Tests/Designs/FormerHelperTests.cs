@@ -38,7 +38,7 @@ public sealed class FormerHelperTests
     {
         public static Tab Create(Started e) => new(1);
 
-        public Tab Apply(Added e) => new(e.Count);
+        public Tab Apply(Added e) => new(Count + e.Count);
     }
 
     [Aggregate("tab")]

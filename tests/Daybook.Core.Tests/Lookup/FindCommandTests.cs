@@ -1,7 +1,5 @@
 using System.Text.Json;
-using Daybook.Core.Features;
 using Daybook.Core.Log;
-using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Remote;
 using Daybook.Core.Tests.Summaries;

@@ -3,7 +3,6 @@ using Daybook.Core.Operations;
 using Daybook.Core.Tests.CommandIds;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Summaries;
-using Daybook.Core.Tests.Upgrading;
 using Daybook.Memory;
 using Daybook.Scheduling;
 using Xunit.Abstractions;

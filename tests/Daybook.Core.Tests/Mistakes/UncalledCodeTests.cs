@@ -154,7 +154,7 @@ public sealed class UncalledCodeTests
     {
         public static Decision Handle(Open c, Account? account) => Decision.Emit(new Opened());
 
-        private static Decision Validate(Open c) => Decision.Reject("never");
+        private static Rejection Validate(Open c) => Decision.Reject("never");
     }
 
     public static class MisspelledValidation

@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Memory;
 using Daybook.Subjects;

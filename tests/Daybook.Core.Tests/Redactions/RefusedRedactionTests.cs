@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using static Daybook.Core.Tests.Redactions.CardBook;

@@ -247,15 +247,16 @@ public sealed class RollbackTests
     [Projection("verdicts")]
     public sealed class Verdicts : IDocumentProjection<Terms>
     {
-        public IEnumerable<string> KeysOf(ProjectedEvent next) => next.Body is Agreed<Terms> ? [next.Recorded.Stream.Value] : [];
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) =>
+            projected.Body is Agreed<Terms> ? [projected.Recorded.Stream.Value] : [];
 
-        public Terms? Apply(string key, Terms? document, ProjectedEvent next) => ((Agreed<Terms>)next.Body).Terms;
+        public Terms? Apply(string key, Terms? document, ProjectedEvent projected) => ((Agreed<Terms>)projected.Body).Terms;
     }
 
     [Reaction("letters", Start = ReactionStart.Beginning)]
     public sealed class Letters : IReaction
     {
-        public bool Concerns(ProjectedEvent next) => next.Body is Agreed<Terms>;
+        public bool Concerns(ProjectedEvent projected) => projected.Body is Agreed<Terms>;
 
         public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
     }

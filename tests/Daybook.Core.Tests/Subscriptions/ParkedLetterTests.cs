@@ -1,5 +1,3 @@
-using Daybook.Core.Tests.Upgrading;
-
 namespace Daybook.Core.Tests.Subscriptions;
 
 /// <summary>Parked events are kept as dead letters.</summary>

@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Embedded.Tests.Truncation;
 using Daybook.Tiering.Tests.Support;
 

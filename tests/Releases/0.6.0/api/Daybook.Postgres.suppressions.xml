@@ -15,4 +15,9 @@
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Daybook.Postgres.PostgresBuilderExtensions.AddTableProjection``2(Daybook.IStorageBuilder)</Target>
   </Suppression>
+  <Suppression>
+    <!-- The internal interface ILevelAwareSink is gone. -->
+    <DiagnosticId>CP0008</DiagnosticId>
+    <Target>T:Daybook.Postgres.PostgresProjections</Target>
+  </Suppression>
 </Suppressions>

@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Microsoft.Extensions.Logging;
 

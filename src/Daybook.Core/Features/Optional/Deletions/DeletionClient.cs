@@ -1,7 +1,6 @@
 using Daybook.Core.Model;
 using Daybook.Core.Modeling;
 using Daybook.Core.Partition;
-using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 

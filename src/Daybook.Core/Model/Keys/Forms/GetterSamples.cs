@@ -86,6 +86,8 @@ internal static class GetterSamples
         public int Rank { get; init; }
     }
 
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
     private sealed record Maker(Type Type, ConstructorInfo? Constructor, List<Input> Inputs)
     {
         public static Maker? Of(Type type)
