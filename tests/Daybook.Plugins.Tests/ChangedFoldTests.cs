@@ -148,7 +148,7 @@ public sealed partial class ChangedFoldTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Version_whose_projection_misses_upcast_events_is_reported()
+    public async Task Version_whose_projection_misses_upcast_events_is_refused()
     {
         var code = Loyalty.With("/*types*/", """
             [Daybook.Projections.Projection("visits")] public sealed class Visits : Daybook.Projections.IDocumentProjection<Rank>
@@ -158,10 +158,9 @@ public sealed partial class ChangedFoldTests : IAsyncLifetime
             }
             """, Loyalty.With("/*upcasts*/", ".AddProjection<Visits, Rank>()", Loyalty.With("+ 1000", "+ 2")));
 
-        await LoadAsync(code);
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => LoadAsync(code));
 
-        await Wait.UntilAsync(() => _log.Lines.Any(line => line.Contains("'Plugin.Came', but never gets", StringComparison.Ordinal)),
-            "the projection is reported");
+        Assert.Contains("'Plugin.Came', but would never get", refused.Message, StringComparison.Ordinal);
     }
 
     [GeneratedRegex("""\[HarmlessChange\("\w{8}", "\w{8}"\)\]""")]

@@ -6,7 +6,8 @@ namespace Daybook;
 /// becomes null.
 /// </summary>
 /// <remarks>Values are compared as keys are: text ordinally. An empty or overlong value fails its command as
-/// <see cref="ErrorCode.InvalidArgument"/>. Existing values are backfilled when the property is added or changed.</remarks>
+/// <see cref="ErrorCode.InvalidArgument"/>. Existing values are backfilled when the property is added or changed. Until then,
+/// taking a value fails as <see cref="ErrorCode.Unavailable"/>.</remarks>
 /// <param name="reason">The reason of the rejection (<see cref="Outcome.Rejected.Reason"/>).</param>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Parameter)]
 public sealed class UniqueAttribute(string reason = "not-unique") : Attribute

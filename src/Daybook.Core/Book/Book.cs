@@ -81,8 +81,7 @@ public sealed class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsy
     internal CheckFindings Findings { get; } = new();
 
     /// <summary>The book as its features read it.</summary>
-    internal CheckedBook Checked => new(Client.Models, Client.Partitions,
-        async token => (await Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, Scheduler, Time)
+    internal CheckedBook Checked => new(Client.Models, Client.Partitions, token => Storage.OpenedAsync(token), Scheduler, Time)
     {
         Findings = Findings, Logger = _engine.Plan.Logger, HandlerTimeout = _engine.Plan.Limits.HandlerTimeout, Node = _engine.Services,
         IsServedByOthers = () => !_engine.Services.Ownership.IsWhole && !_engine.Node.OwnsAny,

@@ -1,35 +1,48 @@
 using System.Text.Json;
 using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.States;
 using Daybook.Core.Tests.Upgrading;
 using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Reactions;
-using Daybook.Servers;
 using static Daybook.Core.Tests.States.ChangedFoldTests;
 
 namespace Daybook.Core.Tests.Projections;
 
-/// <summary>A consumer that an upcast leaves without its events is reported when a process starts.</summary>
+/// <summary>A consumer that an upcast leaves without its events is refused when a process starts.</summary>
 public sealed class StartCheckTests
 {
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _records = new();
 
     [Fact]
-    public async Task Consumer_of_the_old_type_alone_is_reported_once()
+    public async Task Consumer_of_the_old_type_alone_is_refused_until_it_is_accepted()
     {
-        await ExpectWarningAsync(Upcasting().AddProjection<Matching, Score>(), "Projection matching");
-        await ExpectWarningAsync(Upcasting().AddProjection<Filtering, Score>(), "Projection filtering");
-        await ExpectWarningAsync(Upcasting().AddReaction<Delegating>(), "delegating");
+        await ExpectRefusalAsync(() => Upcasting().AddProjection<Matching, Score>(), "Projection matching");
+        await ExpectRefusalAsync(() => Upcasting().AddProjection<Filtering, Score>(), "Projection filtering");
+        await ExpectRefusalAsync(() => Upcasting().AddReaction<Delegating>().AddReaction<Deserializing>(), "delegating");
     }
 
     [Fact]
-    public async Task Consumers_that_get_what_they_need_are_not_reported()
+    public Task Reaction_that_still_selects_the_old_type_is_refused() =>
+        ExpectRefusalAsync(() => Upcasting().AddReaction<HalfChanged>(), "half");
+
+    [Fact]
+    public async Task Consumer_of_an_interface_that_the_new_type_lacks_is_refused_before_anything_is_recorded()
     {
-        Assert.Empty(await WarningsAsync(Builder().AddProjection<Matching, Score>()));
-        Assert.Empty(await WarningsAsync(Builder().AddUpcast<OldScored, OldScored>(old => old).AddProjection<Matching, Score>()));
-        Assert.Empty(await WarningsAsync(Builder().AddUpcast<OldScored, object>(old => old).AddProjection<Matching, Score>()));
-        Assert.Empty(await WarningsAsync(Upcasting().AddProjection<HandlingBoth, Score>().AddReaction<Deserializing>()));
+        var refused = await Refused.OpeningAsync(Builder().AddUpcast<Audited, Scored>(_ => new(1)).AddReaction<Auditing>());
+
+        Assert.Contains($"handles '{typeof(Audited)}'", refused.Message, StringComparison.Ordinal);
+        Assert.Empty(await _records.ListAsync("shapes"));
+    }
+
+    [Fact]
+    public async Task Consumers_that_get_what_they_need_are_admitted()
+    {
+        Assert.Null(await FailureAsync(Builder().AddProjection<Matching, Score>()));
+        Assert.Null(await FailureAsync(Builder().AddUpcast<OldScored, OldScored>(old => old).AddProjection<Matching, Score>()));
+        Assert.Null(await FailureAsync(Builder().AddUpcast<OldScored, object>(old => old).AddProjection<Matching, Score>()));
+        Assert.Null(await FailureAsync(Upcasting().AddProjection<HandlingBoth, Score>().AddReaction<Deserializing>()));
     }
 
     [Fact]
@@ -47,19 +60,16 @@ public sealed class StartCheckTests
         Assert.DoesNotContain(standby.Partitions, partition => partition.IsOwned);
     }
 
-    private static async Task ExpectWarningAsync(DaybookBuilder builder, string consumer)
+    private static async Task ExpectRefusalAsync(Func<DaybookBuilder> release, string consumer)
     {
-        var warning = Assert.Single(await WarningsAsync(builder));
+        var message = (await Refused.OpeningAsync(release())).Message;
         Assert.All([consumer, $"handles '{typeof(OldScored)}'", $"reads it as '{typeof(Scored)}'"],
-            text => Assert.Contains(text, warning, StringComparison.Ordinal));
+            text => Assert.Contains(text, message, StringComparison.Ordinal));
+        var call = Names.Releases.Acceptance().Match(message).Groups;
+        Assert.Null(await FailureAsync(release().AcceptShape(call[1].Value, call[2].Value)));
     }
 
-    private static async Task<string[]> WarningsAsync(DaybookBuilder builder)
-    {
-        using var log = new LogLines();
-        await using var book = await builder.OpenAsync(logging: log);
-        return [.. log.Lines.Where(line => line.Contains("never gets", StringComparison.Ordinal))];
-    }
+    private static Task<Exception?> FailureAsync(DaybookBuilder builder) => Record.ExceptionAsync(() => Names.Releases.RunAsync(builder));
 
     private static bool Is<T>(ProjectedEvent projected) => projected.Body is T;
 
@@ -67,6 +77,28 @@ public sealed class StartCheckTests
         .AddHandlers(typeof(CellHandlers<string>)).Configure(o => o.Partitions = 2);
 
     private DaybookBuilder Upcasting() => Builder().AddUpcast<OldScored, Scored>(old => new(old.Hits));
+
+    internal interface IAudited;
+
+    [EventType("start.audited")]
+    internal sealed record Audited : IAudited;
+
+    [Reaction("auditing")]
+    private sealed class Auditing : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => projected.Body is IAudited;
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
+    }
+
+    [Reaction("half")]
+    private sealed class HalfChanged : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => projected.Body is OldScored;
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
+            context.Event is Scored ? default : throw new InvalidCastException();
+    }
 
     private abstract class Counting : IDocumentProjection<Score>
     {

@@ -53,7 +53,7 @@ public sealed class KeyStoreFaultTests
     public async Task Partition_without_an_owner_delays_keys_and_does_not_stop_the_projections_of_others()
     {
         await using var book = await new Shop { Keys = _keys }.OpenAsync();
-        var ownerless = book.Checked with { CoordinatorAsync = _ => throw new DaybookException(ErrorCode.NotOwner, "Partition 1.") };
+        var ownerless = book.Checked with { StorageAsync = _ => throw new DaybookException(ErrorCode.NotOwner, "Partition 1.") };
         await using var check = new KeyStoreCheck(ownerless, new SubjectKeyRing(_keys), false, NullLogger.Instance, default);
 
         var error = await Assert.ThrowsAsync<DaybookException>(async () => await check.BeforeLoadingAsync(default));

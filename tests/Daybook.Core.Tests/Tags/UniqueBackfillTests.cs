@@ -23,6 +23,42 @@ public sealed class UniqueBackfillTests
     });
 
     [Fact]
+    public void Value_of_a_new_property_cannot_be_taken_until_the_backfill_ends() => WatchedBook.Run(async watched =>
+    {
+        await NameAsync<Plain>(watched, 3000, i => $"name{i}");
+        await watched.AgeAsync(Release<Plain>);
+        watched.Reading = token => watched.PassAsync(10, token);
+
+        for (var start = 0; start < 2; start++)
+        {
+            await watched.OpenAsync(Release<Exact>);
+            var early = await Assert.ThrowsAsync<DaybookException>(async () => await NameAsync(watched, 5000, "name2999"));
+            Assert.Equal(ErrorCode.Unavailable, early.Code);
+            Assert.Contains("[Unique] property 'Login'", early.Message, StringComparison.Ordinal);
+            Assert.IsType<Outcome.Accepted>(await NameAsync(watched, 6000 + start, null));
+        }
+        watched.Reading = _ => Task.CompletedTask;
+        await watched.PassAsync(60);
+
+        Assert.IsType<Outcome.Rejected>(await NameAsync(watched, 5000, "name2999"));
+        Assert.IsType<Outcome.Accepted>(await NameAsync(watched, 5000, "new"));
+    });
+
+    [Fact]
+    public void Backfill_after_a_restore_holds_no_command_back() => WatchedBook.Run(async watched =>
+    {
+        await NameAsync<Exact>(watched, 3000, i => $"name{i}");
+        await watched.AgeAsync(Release<Exact>);
+        await CheckRecords.Unique.ChangeAsync(watched.Records, _ => null, default);
+        watched.Reading = token => watched.PassAsync(10, token);
+
+        await watched.OpenAsync(Release<Exact>);
+
+        Assert.IsType<Outcome.Accepted>(await NameAsync(watched, 5000, "new"));
+        Assert.NotNull((await StoredAsync(watched)).Categories!["user"].Next);
+    });
+
+    [Fact]
     public void Few_aggregates_in_a_long_journal_are_read_one_by_one() => WatchedBook.Run(async watched =>
     {
         await NameAsync<Plain>(watched, 4, i => $"name{i}");
@@ -200,7 +236,7 @@ public sealed class UniqueBackfillTests
         await WatchedBook.AcceptAsync(users, i => NameAsync(watched, i, name(i)));
     }
 
-    private static ValueTask<Outcome> NameAsync(WatchedBook watched, int user, string name) => watched.Book.Streams.AppendAsync(
+    private static ValueTask<Outcome> NameAsync(WatchedBook watched, int user, string? name) => watched.Book.Streams.AppendAsync(
         StreamId.For("user", $"{user:D5}"), ExpectedVersion.Any,
         new[] { new EventData("users.named.v1", JsonSerializer.SerializeToUtf8Bytes(new { name })) }, watched.NewId());
 

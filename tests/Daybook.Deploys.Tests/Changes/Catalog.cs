@@ -135,9 +135,10 @@ internal static class Catalog
             new Change("retype projection", r => WithFirst(r, r.Projections[0] with { Type = "decimal" }))),
         .. Under(new("**reaction:** add one", Effect.Works),
             new Change("add reaction", r => r with { Reactions = [.. r.Reactions, "alerts"] })),
-        .. Under(new("**reaction:** rename or remove one", Effect.Stalls, "RetireReactionAsync"),
-            new("rename reaction", r => r with { Reactions = ["invoices", .. r.Reactions[1..]] }),
-            new("remove reaction", r => r with { Reactions = r.Reactions[1..] })),
+        .. Under(new("**reaction:** rename one", Effect.Refused, "keep its stored name"),
+            new Change("rename reaction", r => r with { Reactions = ["invoices", .. r.Reactions[1..]] })),
+        .. Under(new("**reaction:** remove one", Effect.Stalls, "RetireReactionAsync"),
+            new Change("remove reaction", r => r with { Reactions = r.Reactions[1..] })),
     ];
 
     private static Change[] Timers() =>
@@ -145,7 +146,7 @@ internal static class Catalog
         .. Under(new("**timer:** start or stop setting one whose command both releases handle", Effect.Works),
             new("add timer", r => r with { Reminders = 2 }),
             new("remove timer", r => r with { Reminders = 0 }) { BlocksOthers = true }),
-        .. Under(new("**timer:** change its name", Effect.Works),
+        .. Under(new("**timer:** change its name", Effect.Refused, "no longer use the timer name"),
             new Change("rename timer", r => r with { HoldName = "withhold" })),
         .. Under(new("**timer:** rename or remove its command, or set a new member", Effect.Stalls, NoHandler, NewerMember),
             new("rename timer command", r => r with { TimerCommand = "Chime", KnownTimerCommands = ["Chime"] })

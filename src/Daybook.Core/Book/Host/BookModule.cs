@@ -103,6 +103,14 @@ internal abstract class BookModule : IAsyncDisposable
         }
     }
 
+    /// <summary>The consumers of the modules that replace others.</summary>
+    public static DeclaredConsumers ConsumersOf(IReadOnlyList<BookModule> next, IReadOnlyList<BookModule> replaced) => new(
+        [.. next.SelectMany(module => module._registrations.Projections.Names)],
+        next.SelectMany(module => module._registrations.Projections.Starts).DistinctBy(each => each.Key).ToDictionary())
+    {
+        IsGivenUp = name => replaced.Any(module => module.Projections.Contains(name)),
+    };
+
     /// <summary>Creates its objects, so that <see cref="Start"/> cannot fail.</summary>
     /// <param name="book">The book that it is about to join.</param>
     /// <param name="model">The model that it is part of.</param>

@@ -165,7 +165,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
         {
             Validate(next);
             var model = _composer.Compose(next);
-            Book.Running.Check(model.Codec.Registered);
+            Book.Running.Check(model);
             foreach (var module in added)
             {
                 _composer.Prepare(module, Book, model);
@@ -175,7 +175,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
                 await Book.Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
             if ((storage ?? Book.Storage.Value) is { } stored) // otherwise the model is checked when the store opens
             {
-                var admission = new BookAdmission(stored, Book.Engine.Plan);
+                var admission = new BookAdmission(stored, Book.Engine.Plan) { OfPlugins = BookModule.ConsumersOf(next, _modules) };
                 await admission.AdmitPluginsAsync(model, recordsShapes, cancellationToken).ConfigureAwait(false);
             }
             return model;

@@ -28,6 +28,10 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     private readonly DateTimeOffset _began = plan.Time.GetUtcNow();
     private (BookModel Model, ShapeCheck Shapes, RuleReport? Rules) _checked;
     private RecordedShape[] _twins = [];
+    private NameCheck? _names;
+
+    /// <summary>The consumers of the plugins that are admitted; null at the start.</summary>
+    public DeclaredConsumers? OfPlugins { get; init; }
 
     /// <summary>Receives what the checks find.</summary>
     public ILogger Logger { get; init; } = plan.Logger;
@@ -105,6 +109,8 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
             Renames = new(model, _streams, category => IsGivenUp(category, replaced)),
         };
         await shapes.RequireAsync(Logger, cancellationToken).ConfigureAwait(false);
+        if (plan.Seams.IsChecked && !model.Shapes.IsTrial)
+            await CheckNamesAsync(model, shapes, cancellationToken).ConfigureAwait(false);
         _checked = (model, shapes, await CheckRulesAsync(model, shapes, cancellationToken).ConfigureAwait(false));
     }
 
@@ -122,6 +128,19 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         return model.Shapes.IsTrial ? null : rules;
     }
 
+    private ValueTask CheckNamesAsync(BookModel model, ShapeCheck shapes, CancellationToken cancellationToken)
+    {
+        var consumers = OfPlugins ?? new(plan.ReadModels.Classes, plan.ReadModels.Reactions) { IsGivenUp = _ => !plan.Models.MayChange };
+        _names = new NameCheck(storage, model, _streams)
+        {
+            EarlierKeys = shapes.EarlierKeys,
+            EarlierShapes = shapes.Earlier,
+            Consumers = consumers,
+            MayBePartial = plan.Models.MayChange,
+        };
+        return _names.RequireAsync(cancellationToken);
+    }
+
     /// <summary>What only a book below level 0.6.0 gets.</summary>
     private async ValueTask RecordBeforeRaiseAsync(CancellationToken cancellationToken)
     {
@@ -136,6 +155,8 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         var (model, shapes, rules) = _checked;
         if (rules is not null)
             await rules.RecordAsync(book, Logger, cancellationToken).ConfigureAwait(false);
+        if (_names is not null)
+            await _names.RecordAsync(Logger, cancellationToken).ConfigureAwait(false);
         await shapes.RecordAsync(Logger, cancellationToken).ConfigureAwait(false);
         TimerTwins.LinkRecorded(model, shapes.EarlierKeys.Concat(_twins), Logger);
         FoldChanges.Report(model, shapes.Earlier, Logger);

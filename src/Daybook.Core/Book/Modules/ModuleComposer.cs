@@ -31,7 +31,7 @@ internal sealed class ModuleComposer(DaybookBuilder application)
     /// its reactions keep their progress.</summary>
     public void Prepare(BookModule module, Book book, BookModel model) => module.Prepare(book, model, (projections, services) =>
     {
-        var plan = application.PlanOf(projections, new ModuleDecoder(Build([module]).Codec), services);
+        var plan = application.PlanOf(projections, new ModuleDecoder(Build([module]).Codec, model.Shapes.Known), services);
         return application.HasProjectionSink ? plan : plan with { Sink = _ => new(_memory.WithoutReadModels()) };
     });
 

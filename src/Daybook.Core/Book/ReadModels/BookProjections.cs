@@ -203,12 +203,10 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     /// <summary>Checks the program's own consumers against the upcasts of a model that plugins are about to bring.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one would miss its events.</exception>
-    public void Check(RegisteredEvents events)
+    public void Check(BookModel model)
     {
-        if (own.Models.Opening.Value is not { } open)
-            return;
-        ConsumerChecks.RequireEvents(open.Projections, events);
-        open.Warnings.Report(open.Projections, events);
+        if (own.Models.Opening.Value is { } open)
+            ConsumerChecks.RequireEvents(open.Projections, model.Codec.Registered, model.Shapes.Known);
     }
 
     /// <summary>Waits until the program's sink is open, and its projections run on a partition.</summary>

@@ -16,6 +16,8 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
 
     RegisteredEvents IEventDecoder.Registered => models.Now.Codec.Registered;
 
+    KnownShapes IEventDecoder.Known => models.Now.Shapes.Known;
+
     EventVersions IEventDecoder.Versions => models.Now.Codec.Versions;
 
     public object? Decode(RecordedEvent recorded)

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Projections;
 
@@ -21,7 +22,7 @@ internal static class ConsumerChecks
             var consumers = plan.Projections(sink, time, objects);
             if (!plan.MayRun)
                 return consumers;
-            RequireEvents(consumers, plan.Decoder.Registered);
+            RequireEvents(consumers, plan.Decoder.Registered, plan.Decoder.Known);
             foreach (var consumer in consumers)
                 consumer.Audience.Declared?.RequireTypes(plan.Decoder.Registered);
             var writers = consumers.Select(consumer => consumer.Writer).OfType<ICheckedWriter>().ToList();
@@ -38,17 +39,12 @@ internal static class ConsumerChecks
         }
     }
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an upcast hides events from a registered handler.
-    /// </exception>
-    public static void RequireEvents(IEnumerable<OpenProjection> consumers, RegisteredEvents events)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an upcast hides events from a consumer.</exception>
+    public static void RequireEvents(IEnumerable<OpenProjection> consumers, RegisteredEvents events, KnownShapes? known)
     {
-        foreach (var consumer in events.Upcasts.Count > 0 ? consumers : [])
-        {
-            if (consumer.Audience.Handled is { } handled && EventUses.Of(handled()).FindMissed(events) is var (old, read))
-                throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"{consumer.Writer.Projection.Label} handles '{old}', but would never get such an event: an upcast reads it as " +
-                    $"'{read}'. Handle that type instead, or remove the code for the old one.");
-        }
+        var hidden = new HiddenEvents(events, known);
+        if (consumers.Select(each => hidden.From(each.Writer.Projection, each.Audience)).OfType<string>().ToList() is [_, ..] found)
+            throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', found));
     }
 
     /// <summary>Any other failure may pass. It shows again when the projection runs, and is retried there.</summary>

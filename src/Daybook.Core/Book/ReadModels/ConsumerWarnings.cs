@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Model;
 using Daybook.Projections;
 using Microsoft.Extensions.Logging;
 
@@ -11,22 +10,15 @@ internal sealed partial class ConsumerWarnings(ILogger logger)
 {
     private readonly ConcurrentDictionary<(ProjectionId, string), bool> _logged = new();
 
-    public void Report(IEnumerable<OpenProjection> consumers, RegisteredEvents events)
+    public void Report(IEnumerable<OpenProjection> consumers)
     {
         foreach (var consumer in consumers)
         {
             var id = consumer.Writer.Projection;
             foreach (var property in consumer.NotIndexed.Where(property => _logged.TryAdd((id, property), true)))
                 LogNotIndexed(logger, id.Label, property);
-            if (events.Upcasts.Count > 0 && consumer.Audience.Uses()?.FindMissed(events) is var (old, read)
-                && _logged.TryAdd((id, $"{old} {read}"), true))
-                LogMissesEvents(logger, id.Label, old.ToString(), read.ToString());
         }
     }
-
-    [LoggerMessage(1830, LogLevel.Warning, "{Consumer} handles '{Old}', but never gets such an event: an upcast reads it as '{Read}'. " +
-        "Handle that type instead, or remove the code for the old one. A projection then needs a new Version")]
-    private static partial void LogMissesEvents(ILogger logger, string consumer, string old, string read);
 
     [LoggerMessage(1831, LogLevel.Warning, "{Projection} does not index '{Property}', because it may depend on more than its document. " +
         "Queries compute it in the process. If it depends only on the document, mark it with [DerivedValue]")]

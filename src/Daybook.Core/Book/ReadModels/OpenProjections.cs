@@ -58,8 +58,6 @@ internal sealed record OpenProjections(
     /// <summary>The gates of the application's read models, by the name of the projection.</summary>
     public required IReadOnlyDictionary<string, ReadModelGate> Gates { get; init; }
 
-    public required ConsumerWarnings Warnings { get; init; }
-
     public IEnumerable<SideEffect> Reactions => Projections.Select(p => p.Writer).OfType<SideEffect>();
 
     /// <summary>Names the book whose events are written, before anything is.</summary>
@@ -123,7 +121,7 @@ internal sealed record OpenProjections(
             var objects = parts.Own(new OwnedObjects(logging.CreateLogger<Book>(), time));
             var projections = await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, cancellationToken).ConfigureAwait(false);
             var warnings = new ConsumerWarnings(logging.CreateLogger<ProjectionHost>());
-            warnings.Report(plan.MayRun ? projections : [], plan.Decoder.Registered);
+            warnings.Report(plan.MayRun ? projections : []);
             foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffect>())
                 reaction.Logger = logging.CreateLogger<ProjectionHost>();
             var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)
@@ -144,7 +142,7 @@ internal sealed record OpenProjections(
             var gates = projections.Where(p => p.IsReadModel)
                 .ToDictionary(p => p.Writer.Projection.Name, p => new ReadModelGate(p.Writer.Projection, sink, host, plan.Site));
             var gated = projections.Select(p => p.Gated is null ? p : p with { ReadModel = p.Gated(gates[p.Writer.Projection.Name]) });
-            return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates, Warnings = warnings };
+            return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates };
         }
         catch
         {

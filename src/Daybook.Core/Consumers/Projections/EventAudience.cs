@@ -39,6 +39,9 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Finds the types that its code uses; null if that cannot be read.</summary>
     public Func<EventUses?> Uses { get; init; } = static () => null;
 
+    /// <summary>Its class, or the method that selects its events; null for the engine's own readers.</summary>
+    public MemberInfo? Code { get; init; }
+
     /// <summary>Returns the types for which it has registered handlers; null if only its code shows what it handles.</summary>
     public Func<IReadOnlySet<Type>>? Handled { get; init; }
 
@@ -132,6 +135,7 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         string[] names = [.. (received ?? []).Select(type => NameOf(type, reader)), .. declared?.EngineTypes ?? []];
         return new(new Lazy<IReadOnlySet<string>>(() => names.Concat(uses.Value?.Names ?? Enumerable.Empty<string>()).ToHashSet()))
         {
+            Code = reader,
             Uses = read,
             Declared = declared,
             Order = OrderRule.Of(reader),

@@ -17,7 +17,7 @@ internal sealed record EventUses(IReadOnlySet<string> Names, IReadOnlySet<Type> 
     /// <summary>An event type that it handles but never gets, with the unhandled type that upcasts make of it.</summary>
     public (Type Old, Type New)? FindMissed(RegisteredEvents events)
     {
-        foreach (var old in events.Upcasts.Select(upcast => upcast.From).Where(Tested.Contains))
+        foreach (var old in events.Upcasts.Select(upcast => upcast.From).Where(old => Tested.Any(type => Selects(type, old))))
         {
             var read = events.VersionsOf(old).Last();
             if (!Mentioned.Contains(read)
@@ -26,4 +26,8 @@ internal sealed record EventUses(IReadOnlySet<string> Names, IReadOnlySet<Type> 
         }
         return null;
     }
+
+    /// <summary>Code may also test for a base type or an interface of the application.</summary>
+    private static bool Selects(Type tested, Type @event) =>
+        tested.IsAssignableFrom(@event) && !CodeOrigin.IsPlatform(tested.Assembly.GetName());
 }

@@ -44,6 +44,9 @@ public interface IEventDecoder
     /// <inheritdoc cref="EventCodec.Registered"/>
     internal RegisteredEvents Registered => RegisteredEvents.None;
 
+    /// <summary>Has the changes that the application accepts; null for none.</summary>
+    internal KnownShapes? Known => null;
+
     /// <inheritdoc cref="EventCodec.Versions"/>
     internal EventVersions Versions => EventVersions.None;
 

@@ -125,22 +125,22 @@ public sealed class IndirectMarkTests
         Builder<Lost>().AssertRefused("no state has the category 'nowhere'", "remove the attribute");
 
     [Fact]
-    public async Task Events_without_their_tag_are_reported()
+    public async Task Events_without_their_tag_are_refused()
     {
         await StoreAsync(s_ann, "indirect.befriended", """{"friend":"bob"}""");
-        await using var book = await OpenAsync<Befriended>();
+        var refused = await States.Refused.OpeningAsync(Builder<Befriended>());
 
-        ExpectLogged("1 events of type indirect.befriended were stored without one of their tags, first version 1 of 'member/ann'");
+        Assert.Contains("such as version 1 of 'member/ann', were written without it", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Events_that_are_encrypted_for_their_stream_are_reported()
+    public async Task Events_that_are_encrypted_for_their_stream_are_refused()
     {
         await using (var old = await Builder<Unaddressed>().OpenAsync())
             await old.Send(new Record<Unaddressed>("ann", new("17", "Ann")));
-        await using var book = await OpenAsync<Addressed>();
+        var refused = await States.Refused.OpeningAsync(Builder<Addressed>());
 
-        ExpectLogged("1 events of type indirect.addressed are encrypted for their stream");
+        Assert.Contains("belongs to another data subject than before", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -13,11 +14,11 @@ namespace Daybook.Core.Features;
 /// <summary>An open book as its checks read it: through the owners of its partitions, wherever they run.</summary>
 /// <param name="Models">What is registered.</param>
 /// <param name="Partitions">Where requests go.</param>
-/// <param name="CoordinatorAsync">Waits for the coordinator.</param>
+/// <param name="StorageAsync">Waits for the stores.</param>
 /// <param name="Scheduler">Runs the work.</param>
 /// <param name="Time">The clock.</param>
 internal sealed record CheckedBook(
-    CurrentModel Models, IPartitionClient Partitions, Func<CancellationToken, ValueTask<ICoordinator>> CoordinatorAsync,
+    CurrentModel Models, IPartitionClient Partitions, Func<CancellationToken, ValueTask<StoredBook>> StorageAsync,
     Scheduler Scheduler, TimeProvider Time)
 {
     private const int RecordsAtOnce = 512;
@@ -38,6 +39,9 @@ internal sealed record CheckedBook(
     public required TimeSpan HandlerTimeout { get; init; }
 
     public IEnumerable<PartitionId> All => Partitions.Map.All;
+
+    public async ValueTask<ICoordinator> CoordinatorAsync(CancellationToken cancellationToken) =>
+        (await StorageAsync(cancellationToken).ConfigureAwait(false)).Coordinator;
 
     public ProgressMeter NewMeter(string operation, string unit) => new(Logger, Time, operation, unit) { Observer = new Heartbeats() };
 

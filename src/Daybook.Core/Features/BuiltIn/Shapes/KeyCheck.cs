@@ -76,15 +76,13 @@ internal sealed class KeyCheck(ModelShapes model, StoredStreams? streams)
 
     private async ValueTask CheckNewAsync(KeyShape keys, List<RecordedShape> history, CancellationToken cancellationToken)
     {
-        if (ChangeOf(keys, history) is not { } change)
+        if (keys.Kind == StoredKind.Grains || ChangeOf(keys, history) is not { } change) // RenamedGrains compares those
             Additions.Add(keys.ToRecord());
         else if (model.Known.IsAccepted(keys.Name, keys.AcceptedId))
             Additions.Add(keys.ToRecord(Supersession.Accepted));
         else if (await IsUnusedAsync(keys, cancellationToken).ConfigureAwait(false))
             Additions.Add(keys.ToRecord(Supersession.Unused));
         else if (FollowsRollback(keys, history))
-            Warnings.Add(keys.Explain(change));
-        else if (keys.Kind == StoredKind.Grains) // the silos of one cluster may have different grains
             Warnings.Add(keys.Explain(change));
         else
             Refusals.Add((keys.Name, keys.Explain(change)));

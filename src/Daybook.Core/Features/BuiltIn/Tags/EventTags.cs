@@ -11,8 +11,8 @@ internal sealed class EventTags(IReadOnlyDictionary<Type, TagReader[]> byType, E
 {
     private readonly FrozenDictionary<Type, TagReader[]> _byType = byType.ToFrozenDictionary();
 
-    /// <summary>The event types that 0.3.0 has stored without one of their tags.</summary>
-    public IReadOnlyCollection<Type> WithIndirectTags { get; init; } = [];
+    /// <summary>The tags of an event type.</summary>
+    public TagReader[] ReadersOf(Type @event) => _byType.GetValueOrDefault(@event, []);
 
     /// <summary>Whether the tag of any event type can name an aggregate.</summary>
     public bool Names(AggregateModel aggregate) => _byType.Values.Any(tags => Array.Exists(tags, tag => tag.Aggregate == aggregate));

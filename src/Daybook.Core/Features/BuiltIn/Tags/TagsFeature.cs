@@ -23,7 +23,7 @@ internal sealed class TagsFeature : IModelFeature
     /// <summary>A book without states emits no events, so it needs no readers of tags.</summary>
     public void Compile(BookModelBuilder model, EventCodec codec)
     {
-        var (readers, indirect) = (new Dictionary<Type, TagReader[]>(), new HashSet<Type>());
+        var readers = new Dictionary<Type, TagReader[]>();
         foreach (var type in model.Aggregates.Count == 0 ? [] : model.EventTypes.Values)
         {
             foreach (var tag in TagsOf(model, type))
@@ -32,12 +32,11 @@ internal sealed class TagsFeature : IModelFeature
                 {
                     var reader = tag.ReaderFor(AggregateOf(model, type, tag.Category));
                     readers[type] = [.. readers.GetValueOrDefault(type, []), reader];
-                    indirect.UnionWith(tag.IsIndirect ? [type] : []);
                 });
             }
         }
         CheckJoinedKeys(model, [.. readers.Values.SelectMany(tags => tags)]);
-        var router = readers.Count == 0 ? null : new EventTags(readers, codec) { WithIndirectTags = indirect };
+        var router = readers.Count == 0 ? null : new EventTags(readers, codec);
         foreach (var aggregate in model.Aggregates)
             aggregate.Router = router;
     }

@@ -69,7 +69,6 @@ internal sealed class KeyShape(StoredKind kind, string name, IEnumerable<KeyUse>
         {
             StoredKind.Tags => "Keep the old category in [Tag(\"…\")] and in the state's [Aggregate(\"…\")].",
             StoredKind.Subjects => "Keep the old category in [DataSubject(\"…\")].",
-            StoredKind.Grains => "Keep the old names in [GrainType(\"…\")] and [PersistentState(\"…\")].",
             _ => "Restore the key's old form.",
         };
         return $"{Describe(change)} {remedy} {Acceptance}";

@@ -24,9 +24,8 @@ internal sealed partial class StoredMarksCheck(CheckedBook book, ILogger logger)
         "redact the listed fields with Admin.RedactAsync, and restart";
 
     public string? InputOf(BookModel model) => string.Join(' ', model.Codec.Personal.Types
-        .SelectMany(type => type.Members.Where(member => !member.IsDirect).Select(member => $"{type.Name}/{member.Name}")
-            .Concat(type.HasIndirectSubject ? [type.Name] : []))
-        .Concat(MissedMarks.TaggedIn(model)).Order(StringComparer.Ordinal)) is { Length: > 0 } marks ? marks : null;
+        .SelectMany(type => type.Members.Where(member => !member.IsDirect).Select(member => $"{type.Name}/{member.Name}"))
+        .Order(StringComparer.Ordinal)) is { Length: > 0 } marks ? marks : null;
 
     /// <summary>Reads all events, and returns those with personal data in plain text.</summary>
     public static IAsyncEnumerable<UnprotectedEvent> FindAsync(CheckedBook book, CancellationToken cancellationToken) =>
@@ -45,10 +44,13 @@ internal sealed partial class StoredMarksCheck(CheckedBook book, ILogger logger)
             .SelectMany(stream => book.Partitions.KeptEventsAsync(new StreamId(stream), cancellationToken))).ConfigureAwait(false);
         if (found is null or { Streams: [], Unlisted: > 0 })
         {
-            var missed = new MissedMarks(model, book.NewMeter("The search for events that were stored without their marks", "events"));
-            found = await ReportAsync(model, marks, 0, missed.WatchAsync(book.EventsAsync(cancellationToken), cancellationToken))
-                .ConfigureAwait(false);
-            missed.Log(logger);
+            var progress = book.NewMeter("The search for events that were stored without their marks", "events");
+            var events = book.EventsAsync(cancellationToken).Select(recorded =>
+            {
+                progress.Add();
+                return recorded;
+            });
+            found = await ReportAsync(model, marks, 0, events).ConfigureAwait(false);
         }
         var bytes = JsonSerializer.SerializeToUtf8Bytes(found, CheckedMarksJson.Default.CheckedMarks);
         await CheckRecords.Marks.ChangeAsync(coordinator, _ => bytes, cancellationToken).ConfigureAwait(false);

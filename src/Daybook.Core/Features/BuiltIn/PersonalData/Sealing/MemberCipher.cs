@@ -70,6 +70,19 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
         return opened.WrittenSpan;
     }
 
+    /// <summary>A sealed body as it reads once all its subjects are forgotten. It needs no key.</summary>
+    public static ReadOnlySpan<byte> Erase(PersonalType? personal, ReadOnlySpan<byte> body)
+    {
+        var opened = new ArrayBufferWriter<byte>(body.Length);
+        SealedBody.Read(body, out var plain);
+        opened.Write("{"u8);
+        opened.Write(plain);
+        if (personal is not null)
+            AddErased(personal, opened);
+        opened.Write("}"u8);
+        return opened.WrittenSpan;
+    }
+
     /// <summary>The members to be encrypted, by subject.</summary>
     private static List<(string Subject, List<Range> Members)> BySubject(
         PersonalType type, object @event, ReadOnlySpan<byte> body, StreamId stream, List<Range> plain)

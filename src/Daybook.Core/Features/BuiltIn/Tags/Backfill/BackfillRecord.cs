@@ -29,6 +29,13 @@ internal sealed class BackfillRecord(ICoordinator coordinator, BookModel model)
         return categories;
     }
 
+    /// <summary>Whether the backfill of a category has ended for the model's rules. It writes nothing.</summary>
+    public async Task<bool> IsCompleteAsync(string category, CancellationToken cancellationToken)
+    {
+        var stored = Parse(await CheckRecords.Unique.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false));
+        return Continue(stored, category, _rules[category], static () => Guid.Empty).Next is null;
+    }
+
     /// <summary>Records progress, unless another release has replaced the run, or another process is further.</summary>
     /// <param name="category">The category.</param>
     /// <param name="run">The run that the record must still have.</param>

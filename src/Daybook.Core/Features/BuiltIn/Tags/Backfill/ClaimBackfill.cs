@@ -26,6 +26,7 @@ internal sealed class ClaimBackfill(CheckedBook book, BookModel model, Aggregate
         {
             var backfill = new ClaimBackfill(book, model, aggregate, conflicts);
             await backfill.RunAsync(BackfillPlace.Start, static _ => Task.CompletedTask, cancellationToken).ConfigureAwait(false);
+            await UniqueProtection.CompleteAsync(book, model, aggregate, cancellationToken).ConfigureAwait(false);
             claimed += backfill.Claimed;
         }
         UniqueConflict[] ordered = [.. conflicts.Kept.OrderBy(conflict => conflict.Aggregate)];

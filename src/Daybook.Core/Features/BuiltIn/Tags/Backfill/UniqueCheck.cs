@@ -15,9 +15,12 @@ internal sealed partial class UniqueCheck(CheckedBook book, ILogger logger) : IO
     /// <summary>For the names of conflicting aggregates. JSON may take six bytes for a character, and a record has 64 KiB.</summary>
     private const int ListedCharacters = 6000;
 
-    /// <summary>Identifies the code that determines the unique values of a model; null if it has none.</summary>
+    /// <summary>Identifies the code that determines the unique values of a model; null if it has none. A model whose commands wait for a
+    /// backfill is always checked.</summary>
     public string? InputOf(BookModel model) =>
-        UniqueCode.RulesOf(model) is { Count: > 0 } rules ? string.Join(' ', rules.Values.SelectMany(hashes => hashes)) : null;
+        model.Aggregates.Any(aggregate => aggregate.Unique?.Rules.Any(rule => rule.IsBackfilling) == true) ? $"{book.Scheduler.NewId()}"
+        : UniqueCode.RulesOf(model) is { Count: > 0 } rules ? string.Join(' ', rules.Values.SelectMany(hashes => hashes))
+        : null;
 
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
@@ -29,6 +32,8 @@ internal sealed partial class UniqueCheck(CheckedBook book, ILogger logger) : IO
         {
             if (categories.GetValueOrDefault(aggregate.Category) is { } progress and not { Next: null, Conflicting: [] })
                 backfills.Add(await ContinueAsync(record, model, aggregate, progress, characters, cancellationToken).ConfigureAwait(false));
+            if (aggregate.Unique is not null)
+                await UniqueProtection.CompleteAsync(book, model, aggregate, cancellationToken).ConfigureAwait(false);
         }
         Report(backfills);
         return true;
@@ -53,8 +58,13 @@ internal sealed partial class UniqueCheck(CheckedBook book, ILogger logger) : IO
         await SaveAsync(null).ConfigureAwait(false);
         return backfill;
 
-        Task SaveAsync(BackfillPlace? next) => record.SaveAsync(
-            aggregate.Category, progress.Run, backfill.Conflicts.WriteTo(progress with { Next = next }, characters), cancellationToken);
+        Task SaveAsync(BackfillPlace? next)
+        {
+            if (next is not null && backfill.Claimed > 0) // a changed fold or another key store has changed the values after all
+                Array.ForEach(aggregate.Unique!.Rules, rule => rule.IsBackfilling = true);
+            var reached = backfill.Conflicts.WriteTo(progress with { Next = next }, characters);
+            return record.SaveAsync(aggregate.Category, progress.Run, reached, cancellationToken);
+        }
     }
 
     private void Report(List<ClaimBackfill> backfills)

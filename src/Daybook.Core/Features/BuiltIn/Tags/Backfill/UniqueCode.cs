@@ -29,6 +29,15 @@ internal static class UniqueCode
         return Hash(rules.Concat(PrefixesOf(model)).Order(StringComparer.Ordinal), bytes: 16);
     }
 
+    /// <summary>Identifies how a property names its claims, regardless of the fold.</summary>
+    public static string NamingOf(BookModel model, AggregateModel aggregate, UniqueRule rule) => Hash(
+        [
+            $"{rule.Claims.Category} {aggregate.HoldsPersonalData}",
+            (TypeReflection.IsSupported ? Describe(aggregate.StateType, rule.Property) : null) ?? rule.Property,
+            .. PrefixesOf(model), .. CompositesOf(rule),
+        ],
+        bytes: 8);
+
     private static string HashOf(BookModel model, AggregateModel aggregate, UniqueRule rule) => Hash(
         [$"{rule.Claims.Category} {aggregate.HoldsPersonalData}", CodeOf(aggregate, rule), .. PrefixesOf(model), .. CompositesOf(rule)],
         bytes: 8);

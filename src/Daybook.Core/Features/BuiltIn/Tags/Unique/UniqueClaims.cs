@@ -16,8 +16,8 @@ internal sealed class UniqueClaims(DecisionDraft draft)
     public static TaggedEvent Taken(Target claim, string owner) => new(new ValueTaken(owner), [owner, claim.Stream.Value]);
 
     /// <summary>Adds the events of the claims that change, or rejects the decision.</summary>
-    /// <exception cref="DaybookException">A new value is invalid (<see cref="ErrorCode.InvalidArgument"/>), or its property throws
-    /// (<see cref="ErrorCode.HandlerFailed"/>).</exception>
+    /// <exception cref="DaybookException">A new value is invalid (<see cref="ErrorCode.InvalidArgument"/>), its property throws
+    /// (<see cref="ErrorCode.HandlerFailed"/>), or it cannot be checked yet (<see cref="ErrorCode.Unavailable"/>).</exception>
     public void Apply(UniqueProperties unique)
     {
         foreach (var (stream, model, before, after) in draft.Changes.Where(change => change.Model.Constraint == unique))
@@ -27,6 +27,10 @@ internal sealed class UniqueClaims(DecisionDraft draft)
             if (EventsOf([.. changes]) is { Count: > 0 } events)
                 draft.Added.Add((changes.Key, [.. events]));
         }
+        if (draft is { Rejection: null, Missing: [] } && _changes.Find(change => change.IsTaken && change.Rule.IsBackfilling) is { } early)
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"The [Unique] property '{early.Rule.Property}' of '{early.Model.StateType}' is new or has changed, and its existing " +
+                "values are still being reserved. Nothing was written. Try again when the backfill has ended.");
     }
 
     /// <summary>An invalid value that is stored already has no claim, and may stay or be replaced.</summary>

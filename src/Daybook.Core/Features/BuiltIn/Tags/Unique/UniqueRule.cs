@@ -12,7 +12,16 @@ namespace Daybook.Core.Features;
 /// <param name="read">Reads the value of a state as text.</param>
 internal sealed class UniqueRule(string property, string reason, AggregateModel claims, Func<object, string?> read)
 {
+    private volatile bool _isBackfilling;
+
     public string Property => property;
+
+    /// <summary>Whether existing values may still lack their claims, so that no value can be taken.</summary>
+    public bool IsBackfilling
+    {
+        get => _isBackfilling;
+        set => _isBackfilling = value;
+    }
 
     public AggregateModel Claims => claims;
 
