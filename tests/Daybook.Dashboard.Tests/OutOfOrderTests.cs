@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+using Daybook.Embedded;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -5,28 +7,25 @@ using static Daybook.Cli.Tests.InProcessTool;
 
 namespace Daybook.Dashboard.Tests;
 
-/// <summary>A build that has left the order, as an operator sees and accepts it.</summary>
+/// <summary>A build of an earlier release that lacks its declared order, as an operator sees and accepts it.</summary>
 public sealed class OutOfOrderTests
 {
     [Fact]
-    public async Task Build_that_has_left_the_order_is_shown_until_the_tool_accepts_it()
+    public async Task Build_in_another_order_is_shown_until_the_tool_accepts_it()
     {
-        await using var shop = await RunningShop.StartWithOperatorAsync();
+        using var folder = new TemporaryFolder();
+        await BuildByCommandAsync(folder.Path);
+        await using var shop = await RunningShop.StartWithOperatorAsync(store: book => book.UseEmbedded(folder.Path));
         var projections = shop.Services.GetRequiredService<IProjections>();
         string[] place = ["levels", "--book", shop.Address.GetLeftPart(UriPartial.Authority), "--token", "ada"];
-        await shop.SendAsync(new Order("ink", 13));
-        for (var i = 0; i < 10; i++)
-            await shop.SendAsync(new Order($"item{i}", 1));
-        await Wait.UntilAsync(() => projections.Status.Any(status => status.HasLeftOrder), "other partitions have continued");
-        shop.Superstition.IsHeld = false;
-        projections.Retry("levels", projections.Status.Single(status => status.ParkedAt is not null).Partition);
-        await Wait.UntilAsync(() => projections.Status.All(status => status is { State: ProjectionState.Running, Lag: 0 }), "it runs");
+        await Wait.UntilAsync(() => projections.Status.All(status => status is { State: ProjectionState.Running, Lag: 0 })
+            && projections.Status.Any(status => status.IsOutOfOrder), "it runs");
 
         Assert.Equal(HealthStatus.Unhealthy, await HealthAsync());
         var halted = Assert.Single((await shop.GetAsync("api/overview")).GetProperty("halted").EnumerateArray());
         Assert.True(halted.GetProperty("isOutOfOrder").GetBoolean());
         var (code, output) = await ToolAsync(["projections", "status", .. place]);
-        Assert.Matches("ByRecord +It left the order", output);
+        Assert.Matches("ByCommand +The build began before", output);
         Assert.Equal(1, code);
 
         Assert.Equal(0, (await ToolAsync(["projections", "accept", .. place, "--order"])).Code);
@@ -36,4 +35,16 @@ public sealed class OutOfOrderTests
         async Task<HealthStatus> HealthAsync() =>
             (await shop.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["daybook-progress"].Status;
     }
+
+    private static async Task BuildByCommandAsync(string folder)
+    {
+        await using var book = await new DaybookBuilder().UseEmbedded(folder).Configure(options => options.Partitions = 4)
+            .AddHandlers(typeof(StockHandlers)).AddProjection<ByCommand, Level>().OpenAsync();
+        await book.Projections.WaitForAsync("levels", await book.SendAsync(new Order("pen", 1), new CommandId(Guid.NewGuid())));
+        var records = book.Storage.Value!.Coordinator;
+        await records.DeleteAsync(BookKeys.Rules, (await records.ReadAsync(BookKeys.Rules))!.Version);
+    }
+
+    [Projection("levels")]
+    private sealed class ByCommand() : Levels(new());
 }

@@ -39,8 +39,8 @@ public static class StockHandlers
 public sealed record Level(int Pieces);
 
 /// <summary>Cannot take an order of 13 pieces, until somebody mends it.</summary>
-[Projection("levels", Version = 1)]
-public sealed class Levels(Superstition superstition) : IDocumentProjection<Level>
+[Projection("levels", Version = 1, Order = ProjectionOrder.ByPartition)]
+public class Levels(Superstition superstition) : IDocumentProjection<Level>
 {
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Ordered or Taken ? [projected.Recorded.Stream.Value]
         : [];

@@ -78,7 +78,7 @@ public static class PurseBook
 public sealed record PurseTotal(int Coins, int Changes);
 
 [Projection("purse_totals")]
-public sealed class PurseTotals : IDocumentProjection<PurseTotal>
+public class PurseTotals : IDocumentProjection<PurseTotal>
 {
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Changed
         ? [projected.Recorded.Stream.Value["purse/".Length..]] : [];
@@ -86,3 +86,6 @@ public sealed class PurseTotals : IDocumentProjection<PurseTotal>
     public PurseTotal? Apply(string key, PurseTotal? document, ProjectedEvent projected) =>
         new((document?.Coins ?? 0) + ((Changed)projected.Body).By, (document?.Changes ?? 0) + 1);
 }
+
+[Projection("purse_totals", Order = ProjectionOrder.ByPartition)]
+public sealed class PurseTotalsByPartition : PurseTotals;

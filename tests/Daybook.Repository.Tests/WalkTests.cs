@@ -9,6 +9,7 @@ public sealed partial class WalkTests
     [
         "DescribedBodies.cs", "RoundTripVisit.cs", "RuntimeTypeCheck.cs", // only the JSON contracts of stored members
         "DeserializedValues.cs", // only definitions, within the bounds of its digest
+        "ConstantArguments.cs", // only definitions of methods, up to its own limit
         "ValueFlow.cs", // only the methods of one type
     ];
 

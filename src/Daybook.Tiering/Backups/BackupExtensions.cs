@@ -9,7 +9,8 @@ namespace Daybook.Tiering;
 public static class BackupExtensions
 {
     /// <inheritdoc cref="TieringAdminExtensions.BackUpAsync"/>
-    internal static async ValueTask<Backup> BackUpAsync(this IDaybook book, IUnderStore under, CancellationToken cancellationToken = default)
+    internal static async ValueTask<Backup> BackUpAsync(
+        this IDaybook book, IUnderStore under, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(under);
         var hosted = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);

@@ -30,7 +30,8 @@ public sealed class ReleasedRequestTests
             request.Write(encoder);
 
             Assert.True(decoder.AtEnd);
-            Assert.Equal(string.Join(' ', line[..3]), $"{request.Kind:D} {request.GetType().Name} {Convert.ToHexString(encoder.WrittenSpan)}");
+            Assert.Equal(string.Join(' ', line[..3]),
+                $"{request.Kind:D} {request.GetType().Name} {Convert.ToHexString(encoder.WrittenSpan)}");
             Assert.All(line[3..], response => Assert.Equal(response, RewriteAnyResponse(request, response)));
         });
     }

@@ -85,7 +85,7 @@ public sealed class IdleSettingTests
     }
 
     [Fact]
-    public async Task Filter_fails_for_a_class_name_unless_raw_events_have_it_and_logs_a_similar_name()
+    public async Task Filter_fails_for_a_class_name_unless_raw_events_have_it_and_for_a_similar_name()
     {
         await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(StockHandlers)).OpenAsync(logging: _log);
 
@@ -93,8 +93,9 @@ public sealed class IdleSettingTests
         await book.Streams.AppendAsync(new("log/1"), ExpectedVersion.Any, new[] { new EventData("Ordered", "{}"u8.ToArray()) }, NewId);
 
         Assert.Contains("'shop.ordered.v1'", refused.Message, StringComparison.Ordinal);
-        Assert.Equal((1, 0), (await CountAsync(nameof(Ordered)), await CountAsync("shop.ordered")));
-        Assert.Single(Warnings("Did you mean 'shop.ordered.v1'?"));
+        Assert.Equal(1, await CountAsync(nameof(Ordered)));
+        var similar = await Assert.ThrowsAsync<DaybookException>(() => CountAsync("shop.ordered"));
+        Assert.Contains("'shop.ordered.v1'", similar.Message, StringComparison.Ordinal);
 
         Task<int> CountAsync(string type) => book.Streams.ReadAllAsync(filter: new() { Types = [type] }).CountAsync().AsTask();
     }

@@ -25,15 +25,10 @@ public sealed class FailedRequestTests
     }
 
     [Fact]
-    public async Task Survey_skips_an_owner_that_does_not_know_it_but_not_one_with_damaged_data()
+    public async Task Survey_does_not_skip_an_owner_with_damaged_data()
     {
         await using var book = await OpenAsync();
         var (damaged, requests) = (new DaybookException(ErrorCode.Corrupted, "A request from another process failed."), 0);
-        var older = SurveyOf(_ => throw damaged);
-
-        await older.RunAsync(default);
-
-        Assert.StartsWith("Partition 0 was not searched", Assert.Single(older.Remains), StringComparison.Ordinal);
         var current = SurveyOf(request => ++requests == 1 ? book.Node.AnswerAsync(request) : throw damaged);
         Assert.Same(damaged, await Assert.ThrowsAsync<DaybookException>(() => current.RunAsync(default).AsTask()));
 

@@ -18,7 +18,8 @@ public sealed class ProjectionsOnSilosTests(ITestOutputHelper output) : ClusterT
     {
         var sink = new MemoryProjections();
         await using var cluster = await MemoryCluster.StartAsync(silos: 2, book => book
-            .UseProjectionSink(_ => new(sink)).AddProjection<PurseTotals, PurseTotal>().AddProjection<LuckyPurses, LuckyPurse>());
+            .UseProjectionSink(_ => new(sink))
+            .AddProjection<PurseTotalsByPartition, PurseTotal>().AddProjection<LuckyPurses, LuckyPurse>());
         var client = await cluster.ConnectAsync();
         var (book, totals) = (MemoryCluster.BookOf(client), client.Services.GetRequiredService<IReadModel<PurseTotal>>());
         for (var i = 0; i < 20; i++)

@@ -1,6 +1,5 @@
 using System.Net;
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Hosting;
 using Daybook.Memory;
 using Daybook.Orleans.Replicas;

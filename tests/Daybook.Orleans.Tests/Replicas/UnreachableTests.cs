@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Orleans.Silo;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

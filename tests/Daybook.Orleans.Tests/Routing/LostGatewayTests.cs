@@ -31,7 +31,7 @@ public sealed class LostGatewayTests(ITestOutputHelper output) : ClusterTest(out
     private static async Task LoseGatewayAsync(Func<FaultProxy, Task> lose)
     {
         var sink = new MemoryProjections();
-        await using var cluster = new MemoryCluster(book => book.AddProjection<PurseTotals, PurseTotal>()
+        await using var cluster = new MemoryCluster(book => book.AddProjection<PurseTotalsByPartition, PurseTotal>()
             .UseProjectionSink(_ => new(sink)).Configure(options => options.RequestTimeout = Wait.Limit)) { GatewayProxies = [] };
         await cluster.AddAsync();
         await cluster.AddAsync();

@@ -18,7 +18,6 @@ public sealed class FailoverRuleTests
     [InlineData("oW", nameof(Verdict.Unconfirmed))]
     [InlineData("Uo", nameof(Verdict.Unconfirmed))]
     [InlineData("UOw", nameof(Verdict.Unconfirmed))]
-    [InlineData("xW", nameof(Verdict.Unconfirmed))]
     [InlineData("W", nameof(Verdict.MayHaveLost))]
     [InlineData("", nameof(Verdict.MayHaveLost))]
     public void Only_owners_confirm_a_promotion(string sessions, string expected) =>
@@ -42,7 +41,6 @@ public sealed class FailoverRuleTests
     [InlineData("oW", false, nameof(Verdict.Unconfirmed))]
     [InlineData("o", true, nameof(Verdict.Unconfirmed))]
     [InlineData("O", true, nameof(Verdict.Confirmed))]
-    [InlineData("xW", true, nameof(Verdict.Same))]
     [InlineData("W", true, nameof(Verdict.Same))]
     public void Start_of_a_server_that_hides_its_timeline(string sessions, bool wasRunning, string expected) =>
         Assert.Equal(expected, FailoverRules.Judge(s_hidden, Of(sessions) with { WasRunning = wasRunning }).ToString());
@@ -59,6 +57,5 @@ public sealed class FailoverRuleTests
         Assert.Equal(Verdict.Lost, FailoverRules.Identify(s_same with { IsLost = true }, null));
 
     private static Evidence Of(string sessions) => new([.. sessions.Select(letter => new Testimony(
-        $"{letter}", IsOwner: char.ToLowerInvariant(letter) != 'w', HasConfirmed: char.IsUpper(letter), IsUncontested: letter == 'U')
-        { IsOlderRelease = letter == 'x' })]);
+        $"{letter}", IsOwner: char.ToLowerInvariant(letter) != 'w', HasConfirmed: char.IsUpper(letter), IsUncontested: letter == 'U'))]);
 }

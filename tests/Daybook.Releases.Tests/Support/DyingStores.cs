@@ -40,6 +40,7 @@ internal sealed class DyingStores(EmbeddedLedgerStore ledgers, LocalCoordinator 
         return proxy;
     }
 
+    [System.Diagnostics.CodeAnalysis.SuppressMessage("Reliability", "CA2012", Justification = "The proxy returns the task to its caller.")]
     private object? Call(object target, MethodInfo method, object?[]? arguments)
     {
         if (s_writes.Contains(method.Name) && Interlocked.Decrement(ref _left) < 0)

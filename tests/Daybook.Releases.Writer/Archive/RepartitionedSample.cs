@@ -1,6 +1,8 @@
 using Daybook.Embedded;
 using Daybook.Releases.Accounts;
+#if BEFORE_0_4_0
 using Daybook.Tiering;
+#endif
 
 namespace Daybook.Releases.Archive;
 

@@ -1,7 +1,9 @@
 using Daybook.Embedded;
 using Daybook.Releases.Samples;
 using Daybook.Releases.Truncation;
+#if BEFORE_0_4_0
 using Daybook.Tiering;
+#endif
 
 namespace Daybook.Releases.Features;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Embedded;

@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Embedded;
 using Daybook.Memory;
 using Daybook.Projections;

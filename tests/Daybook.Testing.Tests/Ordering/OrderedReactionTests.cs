@@ -1,6 +1,5 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Embedded;
 using Daybook.Memory;
 using Daybook.Projections;

@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Testing.Clusters;
@@ -44,10 +43,10 @@ public sealed class SiloWaitTests
     /// <summary>It has neither read models nor the book's records, and reaches the owners through a silo that owns neither the lead nor
     /// partition 0.</summary>
     [Fact]
-    public void Client_finds_the_lead_with_its_first_wait() => Run<ChainProjection>(lead: 5, async (cluster, silos) =>
+    public void Client_finds_the_lead_with_its_first_wait() => Run<ChainProjection>(lead: 4, async (cluster, silos) =>
     {
-        Assert.NotSame(OwnerOf(silos, 0), OwnerOf(silos, 5));
-        var gateway = silos.Except([OwnerOf(silos, 0), OwnerOf(silos, 5)]).Single();
+        Assert.NotSame(OwnerOf(silos, 0), OwnerOf(silos, 4));
+        var gateway = silos.Except([OwnerOf(silos, 0), OwnerOf(silos, 4)]).Single();
         var client = new ProjectionWaits(gateway.Client.Partitions, models: null, gateway.Engine.Router.Scheduler, cluster.Time);
         for (var i = 1; i <= 5; i++)
         {

@@ -25,7 +25,8 @@ internal static class OrderChecks
 
     /// <summary>Commands work while the sink is down, so that does not fail the start. The <see cref="OrderReport"/> compares later.
     /// </summary>
-    private static async ValueTask<DaybookException?> CompareAsync(List<OpenProjection> consumers, ReadModelSite site, CancellationToken token)
+    private static async ValueTask<DaybookException?> CompareAsync(
+        List<OpenProjection> consumers, ReadModelSite site, CancellationToken token)
     {
         List<DaybookException> refusals = [];
         foreach (var consumer in consumers)

@@ -143,7 +143,7 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         return new JournalManifest
         {
             Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands, Heads = heads,
-            Level = now?.Level ?? own.Max(ledger => ledger.Origin?.Level)
+            Level = own.Select(ledger => ledger.Origin?.Level).Append(now?.Level).Max()
                 ?? (heads is not null || point?.Heads is not null ? BookLevels.V03
                     : await LevelRepair.FindAsync(ledgers, chain, cancellationToken).ConfigureAwait(false)),
         };

@@ -1,5 +1,3 @@
-using Daybook.Core.Log;
-
 namespace Daybook.Core.Model;
 
 /// <summary>The copies of mutable states that the handler on this thread was given. A change to one is lost unless an event records it.
@@ -32,12 +30,11 @@ internal static class HandlerCopies
 
     /// <summary>Fails an accepted decision whose handler has changed the state of an aggregate that gets no event.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.HandlerFailed"/>.</exception>
-    public static void Check(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, List<StreamWrite> writes)
+    public static void Check(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, HashSet<StreamId> written)
     {
-        if (t_copies is null || writes.Count == targets.Length)
+        if (t_copies is null)
             return;
         var unwritten = new Dictionary<object, StreamId>(ReferenceEqualityComparer.Instance);
-        var written = writes.Select(write => write.Stream).ToHashSet();
         for (var i = 0; i < targets.Length; i++)
         {
             if (states[i].State is { } kept && !written.Contains(targets[i].Stream))

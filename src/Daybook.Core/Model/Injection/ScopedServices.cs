@@ -14,7 +14,7 @@ namespace Daybook.Core.Model;
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A container keeps the constructors of the classes that it creates.")]
 internal sealed class ScopedServices(IServiceProvider one, IServiceProvider other)
 {
-    private readonly HashSet<Type> _seen = [];
+    private readonly VisitedMembers _seen = new();
 
     /// <summary>The scoped service that a class is or depends on, directly or through transient services; null if there is none.</summary>
     [Unsupervised("The scopes were only probed, and a failure to dispose of them is logged.")]

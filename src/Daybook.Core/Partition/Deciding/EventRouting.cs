@@ -36,7 +36,8 @@ internal sealed class EventRouting(BookNaming naming, List<Target> missing)
     /// <exception cref="DaybookException">An event belongs to no aggregate, its key or a tag names none, or its key is
     /// ambiguous.</exception>
     public List<RoutedEvent> Route(
-        List<Emission> emissions, ReadOnlySpan<Target> targets, ReadOnlySpan<Target> named, CommandBinding? binding, AggregateLookup? lookup)
+        List<Emission> emissions, ReadOnlySpan<Target> targets, ReadOnlySpan<Target> named, CommandBinding? binding,
+        AggregateLookup? lookup)
     {
         var (index, router) = (named.Length > TargetIndex.Few ? _index.Of(named) : null, targets[0].Model.Router);
         foreach (var emission in emissions)

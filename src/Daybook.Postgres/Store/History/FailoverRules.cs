@@ -93,12 +93,7 @@ internal static class FailoverRules
             : Verdict.MayHaveLost;
     }
 
-    /// <summary>Release 0.2.0 does not notice these changes, so its processes never confirm one.</summary>
-    private static Verdict ByOwners(Evidence evidence)
-    {
-        var known = evidence with { Sessions = [.. evidence.Sessions.Where(session => !session.IsOlderRelease)] };
-        return !known.Sessions.Any(session => session.IsOwner) ? Verdict.Same
-            : known.Awaited.Any() ? Verdict.Unconfirmed
-            : Verdict.Confirmed;
-    }
+    private static Verdict ByOwners(Evidence evidence) => !evidence.Sessions.Any(session => session.IsOwner) ? Verdict.Same
+        : evidence.Awaited.Any() ? Verdict.Unconfirmed
+        : Verdict.Confirmed;
 }

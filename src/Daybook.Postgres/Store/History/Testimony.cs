@@ -39,9 +39,6 @@ internal sealed record Testimony(string Process, bool IsOwner, bool HasConfirmed
     /// <summary>Begins the names of the leases of partitions.</summary>
     internal const string Partitions = "partitions/";
 
-    /// <summary>Whether its process runs release 0.2.0, which writes no confirmations.</summary>
-    internal bool IsOlderRelease { get; init; }
-
     /// <summary>A session that had expired by the time of the latest renewal counts only if it still owns a partition.</summary>
     internal static Statement<Testimony> Query(SchemaName schema, ServerFacts facts) => new($"""
         select s.holder, o.names is not null, c.key is not null,
@@ -66,7 +63,7 @@ internal sealed record Testimony(string Process, bool IsOwner, bool HasConfirmed
 
     private static Testimony Read(NpgsqlDataReader row)
     {
-        var (name, level) = RunningProcess.Parse(row.GetString(0));
-        return new(name, row.GetBoolean(1), row.GetBoolean(2), row.GetBoolean(3)) { IsOlderRelease = level <= BookLevels.V02 };
+        var (name, _) = RunningProcess.Parse(row.GetString(0));
+        return new(name, row.GetBoolean(1), row.GetBoolean(2), row.GetBoolean(3));
     }
 }

@@ -63,7 +63,8 @@ internal sealed class NewMarks(NameCheck check)
             {
                 var category = tag.Aggregate.Category;
                 var id = DeclaredNames.IdOf("tag", name, category, tag.Source);
-                if (!check.Declare(id))
+                // A deletion takes its aggregate's tag off shared events, so their tags say nothing about a mark that was already there.
+                if (!check.Declare(id) || WasTagged(name, tag))
                     continue;
                 yield return new(StoredKind.Tags, name, id, recorded => HasTag(recorded, type, tag), events =>
                     $"The event '{type}' has the new tag '{category}', but {events} were written without it, so " +
@@ -78,10 +79,15 @@ internal sealed class NewMarks(NameCheck check)
 
     /// <summary>Whether an earlier release had the event with the tag's properties, and is known to have lacked the tag.</summary>
     private bool WasUntagged(string name, TagReader tag) => check.EarlierKeys.Count > 0
-        && !check.EarlierKeys.Any(keys => keys.Kind == StoredKind.Tags && keys.Name == name
-            && KeyShape.Parse(keys).Any(use => use.Form.Name == tag.Aggregate.Category))
+        && !HadCategory(name, tag)
         && check.EarlierShapes.Any(shape => shape.Kind == StoredKind.Event && shape.Name == name && tag.Source.Split(", ")
             .All(property => $"{shape.Text}{shape.Details}".Contains(property, StringComparison.OrdinalIgnoreCase)));
+
+    /// <summary>Whether the tag is only new to the record of names: an earlier release, or the source of an import, had it.</summary>
+    private bool WasTagged(string name, TagReader tag) => check.Recorded.Admitted.Count == 0 && HadCategory(name, tag);
+
+    private bool HadCategory(string name, TagReader tag) => check.EarlierKeys.Any(keys => keys.Kind == StoredKind.Tags && keys.Name == name
+        && KeyShape.Parse(keys).Any(use => use.Form.Name == tag.Aggregate.Category));
 
     /// <returns>Null if the tag names no aggregate for this event.</returns>
     private bool? HasTag(RecordedEvent recorded, Type type, TagReader tag)
