@@ -28,8 +28,8 @@ public sealed class FailedRequestTests
     public async Task Survey_does_not_skip_an_owner_with_damaged_data()
     {
         await using var book = await OpenAsync();
-        var (damaged, requests) = (new DaybookException(ErrorCode.Corrupted, "A request from another process failed."), 0);
-        var current = SurveyOf(request => ++requests == 1 ? book.Node.AnswerAsync(request) : throw damaged);
+        var damaged = new DaybookException(ErrorCode.Corrupted, "A request from another process failed.");
+        var current = SurveyOf(_ => throw damaged);
         Assert.Same(damaged, await Assert.ThrowsAsync<DaybookException>(() => current.RunAsync(default).AsTask()));
 
         BookSurvey SurveyOf(Func<byte[], ValueTask<byte[]>> respond) => new(

@@ -49,7 +49,7 @@ public sealed class ProjectionsOnSilosTests(ITestOutputHelper output) : ClusterT
 
     private sealed record LuckyPurse(int Changes);
 
-    [Projection("lucky_purses")]
+    [Projection("lucky_purses", Order = ProjectionOrder.ByPartition)]
     private sealed class LuckyPurses : IDocumentProjection<LuckyPurse>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => ["all"];

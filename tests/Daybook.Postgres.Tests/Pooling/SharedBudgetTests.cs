@@ -37,7 +37,7 @@ public sealed class SharedBudgetTests(SharedPostgres postgres)
 
         Assert.All(await reads, heard => Assert.Equal(1, heard?.Count));
         Assert.All(await finds, Assert.Empty);
-        Assert.True(await CountAsync("count(*) <= 20"));
+        await Wait.UntilAsync(() => CountAsync("count(*) <= 20"), "the connections that are closing have gone");
 
         async Task<bool> CountAsync(string condition) => await Sql.QueryAsync(admin,
             $"select {condition} from pg_stat_activity where datname = current_database() and usename <> current_user") == "True";

@@ -43,10 +43,24 @@ public sealed class SiloWaitTests
     /// <summary>It has neither read models nor the book's records, and reaches the owners through a silo that owns neither the lead nor
     /// partition 0.</summary>
     [Fact]
-    public void Client_finds_the_lead_with_its_first_wait() => Run<ChainProjection>(lead: 4, async (cluster, silos) =>
+    public void Client_finds_the_lead_with_its_first_wait()
     {
-        Assert.NotSame(OwnerOf(silos, 0), OwnerOf(silos, 4));
-        var gateway = silos.Except([OwnerOf(silos, 0), OwnerOf(silos, 4)]).Single();
+        var tried = 0;
+        for (var seed = 1; seed <= 20 && tried == 0; seed++)
+        {
+            Run<ChainProjection>(lead: 5, async (cluster, silos) =>
+            {
+                if (silos.Except([OwnerOf(silos, 0), OwnerOf(silos, 5)]).ToArray() is not [var gateway])
+                    return; // the placement has put the lead next to partition 0
+                tried++;
+                await FindLeadAsync(cluster, gateway);
+            }, seed);
+        }
+        Assert.NotEqual(0, tried);
+    }
+
+    private async Task FindLeadAsync(SimulatedCluster cluster, Book gateway)
+    {
         var client = new ProjectionWaits(gateway.Client.Partitions, models: null, gateway.Engine.Router.Scheduler, cluster.Time);
         for (var i = 1; i <= 5; i++)
         {
@@ -58,7 +72,7 @@ public sealed class SiloWaitTests
             Assert.Equal(i == 1 ? 2 : 1, _requests);
             Assert.Equal(2 * i, (await gateway.ReadModel<Chain>().GetAsync(Chain.Key))!.Count);
         }
-    });
+    }
 
     [Fact]
     public void Idle_silo_polls_the_lead_once_for_all_its_partitions() => Run<ChainProjection>(lead: 5, async (cluster, silos) =>
@@ -167,7 +181,7 @@ public sealed class SiloWaitTests
         return _requests;
     }
 
-    private void Run<TChain>(int lead, Func<SimulatedCluster, Book[], Task> test)
+    private void Run<TChain>(int lead, Func<SimulatedCluster, Book[], Task> test, int seed = 1)
         where TChain : ChainProjection
     {
         var settings = new ClusterSettings
@@ -182,7 +196,7 @@ public sealed class SiloWaitTests
                 return frame;
             },
         };
-        SimulatedCluster.Run(1, new DaybookBuilder().AddHandlers(typeof(Bells)).AddProjection<TChain, Chain>(), async cluster =>
+        SimulatedCluster.Run(seed, new DaybookBuilder().AddHandlers(typeof(Bells)).AddProjection<TChain, Chain>(), async cluster =>
         {
             while (cluster.Books.Count(each => each.Partitions.Count(partition => partition.IsOwned) is 2 or 3) < 3)
                 await Task.Delay(TimeSpan.FromSeconds(5), cluster.Time);
