@@ -6,8 +6,6 @@ public sealed class EventNameTests
     [InlineData("Decision.Emit(new TransferSent(5))")]
     [InlineData("Decision.Nothing.And(new TransferSent(5))")]
     [InlineData("Decision.On(c.Account).Emit(new TransferSent(5))")]
-    [InlineData("Decision.Emit(System.Guid.Empty, new TransferSent(5))")]
-    [InlineData("Decision.Nothing.And(@event: new TransferSent(5), key: System.Guid.Empty)")]
     public async Task Emitted_event_without_a_name_is_found_and_named(string decision)
     {
         var code = Code.Of(Handler("public sealed record TransferSent(decimal Amount);", decision));

@@ -5,7 +5,6 @@ public sealed class KeyTests
     [Theory]
     [InlineData("int", "On(c.Customer).Emit(new Paid())", "c.Customer")]
     [InlineData("int?", "Nothing.On(c.Shop).Emit(new Paid())", "c.Shop")]
-    [InlineData("int", "Emit(c.Shop, new Paid())", "c.Shop")]
     [InlineData("int", "On(c.Shop).Cancel(\"reminder\")", "c.Shop")]
     [InlineData("int", "On(c.Shop).Emit(new Joined())", "c.Shop")]
     [InlineData("int", "On(c.Shop).Emit(new Met(1, 1)).And(new Paid())", "c.Shop")]

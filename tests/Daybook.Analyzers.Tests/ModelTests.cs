@@ -79,7 +79,7 @@ public sealed class ModelTests
             public sealed record Ask(string From, string To);
             public static class Handlers
             {
-                public static Decision Handle(Send c, [KeyedBy(property: "From")] Balance payer, Balance? to, CommandContext context) =>
+                public static Decision Handle(Send c, [KeyedBy("From")] Balance payer, Balance? to, CommandContext context) =>
                     Decision.Nothing;
                 public static Decision<Rate> Handle(Ask c, [KeyedBy("From", "To")] Rate? rate) => Decision.Reject("unknown");
                 public static Decision Handle(Guid c, [FixedKey("the \"fees\"")] Balance fees) => Decision.Nothing;

@@ -45,6 +45,7 @@ public sealed class Shelves : IDocumentProjection<Shelf>
         new((document?.Count ?? 0) + ((Added)projected.Body).Count);
 }
 
+[Authorizes(false)]
 public sealed class PassThrough : ICommandBehavior
 {
     public ValueTask<Outcome> HandleAsync(

@@ -14,13 +14,12 @@ internal sealed class KeyedEmission(IOperation key, List<ITypeSymbol?> events)
     /// <returns>Null for any other call.</returns>
     public static KeyedEmission? Of(IInvocationOperation call)
     {
-        if (call.TargetMethod is not { Name: "On" or "Emit" or "And", IsGenericMethod: false,
+        if (call.TargetMethod is not { Name: "On", IsGenericMethod: false,
                 ContainingType: { Name: "Decision" or "DecisionExtensions", ContainingNamespace.Name: "Daybook" } }
             || ArgumentOf(call, "key") is not { Type: { } type } given || (Symbols.UnderlyingOf(type) ?? type).Name == "StreamId")
             return null;
-        List<ITypeSymbol?> types = call.TargetMethod.Name == "On" ? [] : [ArgumentOf(call, "event")?.Type];
-        while (call.Parent is IInvocationOperation { TargetMethod.Name: "Emit" or "And" or "Schedule" or "Cancel" } next
-            && ArgumentOf(next, "key") is null)
+        List<ITypeSymbol?> types = [];
+        while (call.Parent is IInvocationOperation { TargetMethod.Name: "Emit" or "And" or "Schedule" or "Cancel" } next)
             types.Add(ArgumentOf(call = next, "event")?.Type);
         return new(given, types.Count > 0 ? types : [call.SemanticModel!.Compilation.ObjectType]);
     }

@@ -26,6 +26,7 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
     private readonly Dictionary<FieldInfo, FieldInfo> _held = [];
     private readonly HashSet<FieldInfo> _stored = [];
     private readonly HashSet<FieldInfo> _changed = [];
+    private readonly Dictionary<Assembly, bool> _isFollowed = [];
 
     /// <summary>The fields that the current root method has given a new object, as a copy on write does.</summary>
     private readonly HashSet<FieldInfo> _replaced = [];
@@ -36,6 +37,8 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
     /// <summary>The static fields whose objects are stored in a state, and changed.</summary>
     public IEnumerable<FieldInfo> ChangedBy(MethodBase[] roots)
     {
+        foreach (var root in roots)
+            _isFollowed[root.Module.Assembly] = true;
         for (var known = -1; known < _held.Count;)
         {
             known = _held.Count;
@@ -59,6 +62,17 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
 
     private static List<FieldInfo?> Merge(List<FieldInfo?> one, List<FieldInfo?> other) =>
         one.Count < other.Count ? Merge(other, one) : [.. one.Select((value, i) => value ?? other.ElementAtOrDefault(i))];
+
+    /// <summary>A signed library, such as Noda Time, is not the application's. What it changes in its own static objects is a cache.
+    /// </summary>
+    private bool IsFollowed(Type? type)
+    {
+        if (!origin.IsOwn(type))
+            return false;
+        if (!_isFollowed.TryGetValue(type!.Assembly, out var isFollowed))
+            _isFollowed[type.Assembly] = isFollowed = type.Assembly.GetName().GetPublicKeyToken() is null or [];
+        return isFollowed;
+    }
 
     /// <summary>Runs the instructions of a method once, in their order.</summary>
     /// <returns>Its result.</returns>
@@ -138,7 +152,7 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
         if (_immutable.NeedsNoCopy(field.FieldType))
             return null;
         if (code == ILOpCode.Ldsfld)
-            return origin.IsOwn(field.DeclaringType) && !CodeOrigin.HasGeneratedName(field.DeclaringType!) ? field : null;
+            return IsFollowed(field.DeclaringType) && !CodeOrigin.HasGeneratedName(field.DeclaringType!) ? field : null;
         return taken[0] ?? (_replaced.Contains(field) ? null : _held.GetValueOrDefault(field));
     }
 
@@ -147,7 +161,7 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
         var taken = Pop(frame.Stack, called.GetParameters().Length + (called.IsStatic || creates ? 0 : 1));
         var returned = creates ? called.DeclaringType! : (called as MethodInfo)?.ReturnType ?? typeof(void);
         FieldInfo? result = null;
-        if (origin.IsOwn(called.DeclaringType))
+        if (IsFollowed(called.DeclaringType))
         {
             foreach (var method in ImplementationsOf(called, isOfStatic: taken is [not null, ..]))
                 result = Run(method, creates ? [null, .. taken] : taken, frame.Depth + 1) ?? result;
