@@ -60,7 +60,8 @@ internal sealed class RenamedTimers(NameCheck check)
         {
             check.Refuse(category, change.Id,
                 $"The handlers of '{category}' no longer use the timer name {NameChange.List(lost)}, but {why}. Such a timer could not " +
-                "be cancelled or replaced. Keep the name, or cancel both the old and the new name until the old timers have ended.",
+                "be cancelled or replaced. Keep the name. Or, until the old timers have ended, cancel the old name wherever you set or " +
+                "cancel the new one.",
                 change.IsRollback);
         }
     }
