@@ -8,6 +8,8 @@ public sealed class StaticDefaultTests
     [InlineData(typeof(Direct), "Limits.Default")]
     [InlineData(typeof(ThroughMethod), "Limits.Premium")]
     [InlineData(typeof(InPart), "Limits.Default")]
+    [InlineData(typeof(InList), "Limits.Default")]
+    [InlineData(typeof(LookedUp), "LookedUp.s_plans")]
     [InlineData(typeof(SharedList), "SharedList.s_none")]
     public void State_that_changes_a_static_object_fails_the_start(Type state, string source) =>
         WithState(state).AssertRefused(source, "all aggregates share");
@@ -18,6 +20,7 @@ public sealed class StaticDefaultTests
 
     [Theory]
     [InlineData(typeof(Own))]
+    [InlineData(typeof(ReplacingItem))]
     [InlineData(typeof(Replacing))]
     [InlineData(typeof(CopyOnWrite))]
     public void State_that_changes_only_its_own_objects_is_accepted(Type state) => WithState(state).AssertAccepted();
@@ -42,6 +45,35 @@ public sealed class StaticDefaultTests
         public static Direct Create(Opened e) => new();
 
         public void Apply(Paid e) => Limits.Overdraft = e.Amount;
+    }
+
+    public sealed class InList
+    {
+        public List<Limits> Cards { get; set; } = [];
+
+        public void Apply(Opened e) => Cards.Add(Limits.Default);
+
+        public void Apply(Paid e) => Cards[0].Overdraft += e.Amount;
+    }
+
+    public sealed class ReplacingItem
+    {
+        public List<Limits> Cards { get; set; } = [];
+
+        public void Apply(Opened e) => Cards.Add(Limits.Default);
+
+        public void Apply(Paid e) => Cards[0] = new() { Overdraft = Cards[0].Overdraft + e.Amount };
+    }
+
+    public sealed class LookedUp
+    {
+        private static readonly Dictionary<string, Limits> s_plans = new() { ["basic"] = new() };
+
+        public Limits? Limits { get; set; }
+
+        public void Apply(Opened e) => Limits = s_plans.GetValueOrDefault("basic");
+
+        public void Apply(Paid e) => Limits!.Overdraft += e.Amount;
     }
 
     public sealed class ThroughMethod(Limits limits)

@@ -62,6 +62,17 @@ public sealed class RollbackTests
     }
 
     [Fact]
+    public async Task Member_that_was_added_and_removed_before_Daybook_was_upgraded_is_no_rollback()
+    {
+        await AgreeAsync(s_terms, "old");
+        await AgreeAsync(new Grown(1, Appended.Approved, "waived"), "new");
+        await _book.ForgetUpgradeAsync();
+
+        Assert.Equal(new Terms(1, Verdict.Approved), await ReadAsync<Terms>("new"));
+        Assert.Equal(new Terms(1, Verdict.Approved), await ReadAsync<Terms>("new"));
+    }
+
+    [Fact]
     public async Task Newest_release_reads_a_member_that_it_has_removed_without_a_guard()
     {
         await AgreeAsync(new Grown(1, Appended.Pending, "dropped"), "a");

@@ -1,9 +1,7 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Core.Common;
-using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Serialization;
@@ -100,7 +98,7 @@ public sealed class ChangedFoldTests
     {
         await FillAsync(WithoutFold(Release(1)));
         await TruncateAsync(WithoutFold(Release(1)));
-        await RemoveMarkAsync();
+        await _book.ForgetUpgradeAsync();
 
         await using var book = await _book.Builder().AddAggregate<LabelledScore>().OpenAsync();
 
@@ -174,7 +172,7 @@ public sealed class ChangedFoldTests
     {
         await FillAsync(Release(1));
         await TruncateAsync(Release(1));
-        await RemoveMarkAsync();
+        await _book.ForgetUpgradeAsync();
 
         Assert.Equal((11, 0), await ReadAsync(Release(2)));
         await Assert.ThrowsAsync<DaybookException>(() => ReadAsync(Release(3)));
@@ -264,15 +262,6 @@ public sealed class ChangedFoldTests
         var points = (await book.ReadAsync<Score>("a")).State!.Points;
         await book.Send(new Add<string>("later", 1)); // is durable after any new snapshot
         return (points, _upcasts);
-    }
-
-    /// <summary>Leaves the records as a release before 0.7.0 has written them.</summary>
-    private async Task RemoveMarkAsync()
-    {
-        var record = (await _book.Records.ReadAsync("shapes/0"))!;
-        var json = JsonNode.Parse(record.Value.Span)!;
-        Assert.Equal(1, json["keys"]!.AsArray().RemoveAll(each => (string?)each!["name"] == FoldChanges.Mark.Name));
-        await _book.Records.UpdateAsync(record.Key, JsonSerializer.SerializeToUtf8Bytes(json), record.Version);
     }
 
     private void ExpectLogged(string text) => Assert.Contains(_log.Lines, line => line.Contains(text, StringComparison.Ordinal));

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Daybook.Core.Features;
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
@@ -29,6 +32,15 @@ internal sealed class ReleasedBook(Func<DaybookBuilder, DaybookBuilder> model)
         WriteAsync(Builder().UseLedgers(_ => new(new WithoutMetadata(Ledgers))), BookNaming.Preview, write);
 
     public Task WriteAsFirstReleaseAsync(Func<Book, Task> write) => WriteAsync(Builder(), BookNaming.Exact, write);
+
+    /// <summary>Leaves the shapes as releases up to 0.6.0 recorded them.</summary>
+    public async Task ForgetUpgradeAsync()
+    {
+        var record = (await Records.ReadAsync("shapes/0"))!;
+        var json = JsonNode.Parse(record.Value.Span)!;
+        Assert.Equal(1, json["keys"]!.AsArray().RemoveAll(each => (string?)each!["name"] == FoldChanges.Mark.Name));
+        await Records.UpdateAsync(record.Key, JsonSerializer.SerializeToUtf8Bytes(json), record.Version);
+    }
 
     /// <summary>Deletes all records that a book with one partition has now.</summary>
     public static async Task TruncateAsync(Book book)

@@ -1,4 +1,3 @@
-using Daybook.Orleans.Silo;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Orleans.Configuration;

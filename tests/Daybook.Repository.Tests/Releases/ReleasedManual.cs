@@ -42,7 +42,12 @@ internal sealed class ReleasedManual
         return run with { Results = [.. run.Results.Take(LinesKept), $"{run.Results.Count - LinesKept} more lines: {hash}"] };
     }
 
-    private IEnumerable<string> Blocks(string page) => PageCode.BlocksIn(File.ReadAllText(Path.Combine(Folder, page)));
+    /// <summary>One page needs the changelog's upgrade steps: it never registers its behavior, and no state takes its new event.</summary>
+    private IEnumerable<string> Blocks(string page) => PageCode.BlocksIn(File.ReadAllText(Path.Combine(Folder, page))
+        .Replace("[EventType(\"bank.deposited.v2\")]", "[EventType(\"bank.deposited.v2\", ChangesState = false)]",
+            StringComparison.Ordinal)
+        .Replace("var upcasting = new DaybookBuilder()", "var upcasting = new DaybookBuilder().AddBehavior<Audit>()",
+            StringComparison.Ordinal));
 
     /// <summary>Compiles the release's own <see cref="ExamplePages"/>, which supplies what its pages assume.</summary>
     private Func<string, IEnumerable<string>> LoadTable()

@@ -22,8 +22,18 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
         "Reverse", "Sort", "TryAdd", "TryDequeue", "TryPop", "TryRemove", "TryUpdate", "UnionWith", "set_",
     ];
 
+    /// <summary>The methods that return an item of a collection, or a view of its items.</summary>
+    private static readonly string[] s_parts =
+    [
+        "ElementAt", "Find", "First", "FirstOrDefault", "GetEnumerator", "GetValueOrDefault", "Last", "LastOrDefault", "Peek", "Single",
+        "SingleOrDefault", "get_Current", "get_Item", "get_Values",
+    ];
+
     private readonly ImmutableTypes _immutable = new();
     private readonly Dictionary<FieldInfo, FieldInfo> _held = [];
+
+    /// <summary>The static fields whose objects are put into a collection of the state, by the type of that collection.</summary>
+    private readonly Dictionary<Type, FieldInfo> _contained = [];
     private readonly HashSet<FieldInfo> _stored = [];
     private readonly HashSet<FieldInfo> _changed = [];
     private readonly Dictionary<Assembly, bool> _isFollowed = [];
@@ -39,9 +49,9 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
     {
         foreach (var root in roots)
             _isFollowed[root.Module.Assembly] = true;
-        for (var known = -1; known < _held.Count;)
+        for (var known = -1; known < _held.Count + _contained.Count;)
         {
-            known = _held.Count;
+            known = _held.Count + _contained.Count;
             foreach (var root in roots)
             {
                 _replaced.Clear();
@@ -171,11 +181,27 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
             var isMutable = !called.IsStatic && called.DeclaringType!.Namespace != "System.Collections.Immutable";
             if (isMutable && Array.Exists(s_changing, name => called.Name.StartsWith(name, StringComparison.Ordinal)))
                 Change(frame, target);
-            var isPart = called.Name is "get_Item" or "get_Current" or "get_Values" or "GetEnumerator" or "First" or "Single" or "Find";
+            var isPart = s_parts.Contains(called.Name);
             result = isPart && !_immutable.NeedsNoCopy(returned) ? target : null;
+        }
+        else if (!creates && !called.IsStatic && parts.Contains(called.DeclaringType!))
+        {
+            result = UseCollection(called, taken, returned);
         }
         if (returned != typeof(void))
             frame.Stack.Add(result);
+    }
+
+    /// <summary>A call on a collection that the state owns, but whose items may be static objects.</summary>
+    private FieldInfo? UseCollection(MethodBase called, FieldInfo?[] taken, Type returned)
+    {
+        var collection = called.DeclaringType!;
+        if (called.Name is "Add" or "TryAdd" or "Insert" or "Push" or "Enqueue" or "set_Item" && taken[^1] is { } item)
+        {
+            _contained.TryAdd(collection, item);
+            _stored.Add(item);
+        }
+        return s_parts.Contains(called.Name) && !_immutable.NeedsNoCopy(returned) ? _contained.GetValueOrDefault(collection) : null;
     }
 
     private static IEnumerable<MethodBase> ImplementationsOf(MethodBase called, bool isOfStatic) => !called.IsAbstract || !isOfStatic

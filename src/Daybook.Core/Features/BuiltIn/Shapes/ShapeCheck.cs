@@ -56,6 +56,8 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         }
         var hotfixes = new HotfixCheck(storage, isOnlyWriter: storage.Ledgers.ListsLocally && !IsWriting);
         (await hotfixes.HarmlessAsync(plan.Mismatches, cancellationToken).ConfigureAwait(false)).ForEach(plan.Tolerate);
+        if (IsFirstSinceUpgrade(records))
+            plan.Additions.AddRange(Adopted(records.Shapes));
         List<RecordedShape> admitted = [.. records.Shapes, .. plan.Additions];
         model.Known.LearnReplacements(admitted);
         model.Guards.Learn(model, admitted);
@@ -86,7 +88,7 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         if (refusals.Count > 0)
             throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', refusals));
         plan.Additions.AddRange(keys.Additions);
-        if (model.Types.Any(type => type.Kind == StoredKind.State) && !found.Keys.Contains(FoldChanges.Mark))
+        if (IsFirstSinceUpgrade(found))
             plan.Additions.Add(FoldChanges.Mark);
         if (Renames is not null)
             await Renames.RequireNoneAsync(logger, cancellationToken).ConfigureAwait(false);
@@ -110,6 +112,18 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
             await RequireAsync(logger, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    private bool IsFirstSinceUpgrade(ShapeRecords found) =>
+        model.Types.Any(type => type.Kind == StoredKind.State) && !found.Keys.Contains(FoldChanges.Mark);
+
+    /// <summary>Up to 0.6.0, a release could return to an earlier shape by removing the member that it had added last. The application
+    /// already reads its events that way, so upgrading Daybook must not turn that into a rollback.</summary>
+    private IEnumerable<RecordedShape> Adopted(IReadOnlyList<RecordedShape> recorded) =>
+        from type in model.Types
+        where type.Kind is StoredKind.Event or StoredKind.Result
+        let history = recorded.Where(shape => shape.Kind == type.Kind && shape.Name == type.Name).ToList()
+        where history.Exists(type.ToRecord().IsSame) && ValueGuard.Of(type, history, model.Known) is not null
+        select type.ToRecord(Supersession.Accepted);
 
     [LoggerMessage(1210, LogLevel.Warning, "This release cannot read some values that another release may have stored: {Finding}")]
     private static partial void LogRollback(ILogger logger, string finding);
