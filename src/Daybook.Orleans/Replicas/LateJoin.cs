@@ -52,6 +52,8 @@ internal sealed partial class LateJoin(
     /// <summary>The book uses the same coordinator, and logs its outages.</summary>
     private void Failed(Exception e)
     {
+        if (e is SiloUnavailableException && cluster.Isolation is null)
+            return; // this replica has joined, and a member has left meanwhile
         if (e is not (DaybookException { IsTransient: true } or InDoubtException))
             LogFailed(e.Message);
     }
