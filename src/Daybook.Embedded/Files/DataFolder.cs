@@ -42,6 +42,9 @@ internal sealed class DataFolder : IDisposable
 
     public bool IsReadOnly => Files == Daybook.Files.PhysicalFileSystem.ReadOnly;
 
+    /// <summary>Whether FORMAT names an older format than this program writes.</summary>
+    public bool IsOutdated => _found < _version;
+
     /// <summary>The id given by <see cref="Establish"/>; null for a folder that is still to be established.</summary>
     public Guid? Id { get; private set; }
 
@@ -83,8 +86,10 @@ internal sealed class DataFolder : IDisposable
     /// Call before the first write.</summary>
     public void Upgrade()
     {
-        if (_found < _version)
-            Establish(Id!.Value);
+        if (!IsOutdated)
+            return;
+        EnsureOwned();
+        Establish(Id!.Value);
     }
 
     /// <summary>Call before something is written, and before what was written is acknowledged.</summary>

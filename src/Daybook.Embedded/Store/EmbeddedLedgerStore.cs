@@ -180,10 +180,10 @@ public sealed class EmbeddedLedgerStore : ILedgerStore, IPurgingStore, IHasJobs,
     }
 
     /// <summary>A clean end records how far the log goes. Without the file the next opening takes it for a crash,
-    /// which costs no data.</summary>
+    /// which costs no data. Format 1 has no such file, and its release would not remove it.</summary>
     private void LeaveMark()
     {
-        if (_runner.EndedAt is not { } end)
+        if (_runner.EndedAt is not { } end || _folder.IsOutdated)
             return;
         try
         {

@@ -31,6 +31,9 @@ internal sealed class SegmentFiles
     /// <inheritdoc cref="DataFolder.EnsureOwned"/>
     public void EnsureOwned() => _folder.EnsureOwned();
 
+    /// <inheritdoc cref="DataFolder.Upgrade"/>
+    public void Upgrade() => _folder.Upgrade();
+
     /// <summary>Deletes what was half written under a temporary name. Call when every segment has been found.</summary>
     public void Tidy() => SmallFiles.DeleteTemporary(FileSystem, Path);
 

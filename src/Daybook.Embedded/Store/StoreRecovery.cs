@@ -64,7 +64,6 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
     private RecoveredStore Begin(LastSegment last, List<long> numbers)
     {
         folder.EnsureOwned();
-        folder.Upgrade();
         CleanEnd.Remove(folder);
         folder.Tidy();
         _files.Tidy();

@@ -24,9 +24,11 @@ internal sealed class LogWriter(
     /// <summary>The number of the newest segment of which something is durable; those before it are sealed for good.</summary>
     public long DurableSegment => Volatile.Read(ref _durableSegment);
 
-    /// <summary>Writes operations and completes their tasks.</summary>
+    /// <summary>Writes operations and completes their tasks. The first ones raise the folder's format. Until then the release that wrote
+    /// the folder still opens it, because recovery, compaction and <see cref="Mark"/> write nothing that format 1 lacks.</summary>
     public void Write(List<LogOperation> operations)
     {
+        files.Upgrade();
         for (var from = 0; from < operations.Count;)
             from = WriteGroup(operations, from);
     }
