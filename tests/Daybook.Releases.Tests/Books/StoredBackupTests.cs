@@ -1,4 +1,5 @@
 using Daybook.Embedded;
+using Daybook.Memory;
 using Daybook.Releases.Archive;
 using Daybook.Releases.Features;
 using Daybook.Releases.Tests.Support;
@@ -61,6 +62,24 @@ public sealed class StoredBackupTests
         File.Move(fixture["keys.db"], keys);
         await SampleAssert.IsWholeAsync(sample);
         await SampleAssert.TimersFireOnceAsync(sample);
+    }
+
+    /// <summary>The first ledger of a folder has the id 0, and this backup still has it.</summary>
+    [Fact]
+    public async Task Backup_of_a_folder_restores_into_memory()
+    {
+        using var fixture = new Fixture("0.5.0", "features");
+        var sample = (FeaturesSample)fixture.Sample;
+        var ledgers = new MemoryLedgerStore();
+        var records = new MemoryCoordinator();
+        File.Delete(Path.Combine(sample.BookFolder, "read-models.db"));
+
+        await InMemory(new DaybookBuilder()).RestoreAsync(sample.Backups);
+
+        await using var book = await sample.OpenAsync(with: InMemory);
+        SampleAssert.Same(sample.Recorded, await sample.DescribeAsync(book));
+
+        DaybookBuilder InMemory(DaybookBuilder builder) => builder.UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(records));
     }
 
     private static async Task RestoreAsync(Sample sample, IUnderStore backups, RestoreOptions? options = null)

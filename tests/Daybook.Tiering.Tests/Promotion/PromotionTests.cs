@@ -40,7 +40,7 @@ public sealed class PromotionTests : IDisposable
         await using (var book = await _books.Book().OpenAsync())
         {
             await JarBooks.FillAsync(book);
-            var (ledgers, records) = (new FaultyLedgerStore(new MemoryLedgerStore { LastLedger = -1 }), new MemoryCoordinator());
+            var (ledgers, records) = (new FaultyLedgerStore(new MemoryLedgerStore()), new MemoryCoordinator());
             if (isEarly)
                 ledgers.ThrowFromAppends = () => new DaybookException(ErrorCode.StoreFailed, "full");
             await records.CreateAsync("journals/0", default);

@@ -21,7 +21,7 @@ internal sealed class AgedBook
     /// <summary>The most runs whose links fit into one record. Releases without pages could not open the book again.</summary>
     public const int MostInOneRecord = 2707;
 
-    public ILedgerStore Ledgers { get; init; } = new MemoryLedgerStore { LastLedger = -1 };
+    public ILedgerStore Ledgers { get; init; } = new MemoryLedgerStore();
 
     public ICoordinator Coordinator { get; init; } = new MemoryCoordinator();
 

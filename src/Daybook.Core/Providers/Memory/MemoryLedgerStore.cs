@@ -14,9 +14,9 @@ namespace Daybook.Memory;
 public sealed class MemoryLedgerStore(bool ordersAcrossLedgers = false) : ILedgerStore
 {
     private readonly ConcurrentDictionary<LedgerId, MemoryLedger> _ledgers = new();
-    private long _lastId;
+    private long _lastId = -1;
 
-    /// <summary>The id before the next one that is given away. Other stores begin with -1, and a book from there needs the same.</summary>
+    /// <summary>The id before the next one that is given away.</summary>
     internal long LastLedger
     {
         init => _lastId = value;
@@ -39,6 +39,7 @@ public sealed class MemoryLedgerStore(bool ordersAcrossLedgers = false) : ILedge
     {
         cancellationToken.ThrowIfCancellationRequested();
         LedgerErrors.CheckMetadata(metadata);
+        Interlocked.CompareExchange(ref _lastId, 0, -1); // its own ids begin with 1; a book from another store may bring ledger 0
         return ValueTask.FromResult<ILedgerWriter>(Create(new LedgerId(Interlocked.Increment(ref _lastId)), metadata));
     }
 
