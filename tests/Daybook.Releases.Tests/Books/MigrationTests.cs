@@ -1,5 +1,7 @@
 using System.Text.Json;
 using Daybook.Embedded;
+using Daybook.Embedded.Store;
+using Daybook.Embedded.Subjects;
 using Daybook.Projections;
 using Daybook.Releases.Tests.Support;
 
@@ -15,6 +17,8 @@ public sealed class MigrationTests
     public static TheoryData<string, string> Embedded => Unmigrated(InFolders.Except(["archive"]));
 
     public static TheoryData<string, string> Accounts => Unmigrated("accounts");
+
+    public static TheoryData<string, string> WithKeys => Unmigrated("features");
 
     public static TheoryData<string, string> WithShapes => new() { { "0.2.0", "killed" }, { "0.5.0", "accounts" } };
 
@@ -60,6 +64,64 @@ public sealed class MigrationTests
             .Configure(options => options.Partitions = 4);
 
         await AssertUnchangedAsync(fixture.Sample, "Amount", () => changed.OpenAsync().AsTask());
+    }
+
+    [Theory, MemberData(nameof(WithKeys))]
+    public async Task Start_with_another_key_store_changes_nothing(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+
+        await AssertUnchangedAsync(fixture.Sample, "Keys are missing for 1 data subjects: 'person/kept'.",
+            () => fixture.Sample.OpenAsync(with: builder => builder.UseSubjectKeys(new SqliteSubjectKeyStore(fixture["other.db"]))));
+
+        await SampleAssert.IsWholeAsync(fixture.Sample);
+    }
+
+    [Fact]
+    public async Task Book_whose_keys_are_lost_migrates_if_that_is_allowed()
+    {
+        using var fixture = new Fixture("0.5.0", "features");
+        File.Delete(Path.Combine(fixture.Sample.BookFolder, "subject-keys.db"));
+
+        await using var book = await fixture.Sample.OpenAsync(with: builder => builder.AllowMissingSubjectKeys());
+
+        Assert.Equal(new Version(0, 6, 0), (await book.Admin.GetUpgradeStatusAsync()).Level);
+    }
+
+    [Fact]
+    public async Task One_error_lists_what_independent_checks_find()
+    {
+        using var fixture = new Fixture("0.5.0", "features");
+        var wrong = (DaybookBuilder builder) => builder.UseSubjectKeys(new SqliteSubjectKeyStore(fixture["other.db"]))
+            .AddProjection<Misspelled, Note>();
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => fixture.Sample.OpenAsync(with: wrong));
+
+        Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+        Assert.All(["fails 3 checks", "'Seat'", "<DaybookEdition>", "none of this book's keys"],
+            text => Assert.Contains(text, refused.Message, StringComparison.Ordinal));
+    }
+
+    /// <summary>0.1.0-preview refuses a later format, and would leave the file CLEAN behind when it writes.</summary>
+    [Theory, InlineData("accounts"), InlineData("killed")]
+    public async Task Ledger_store_that_the_application_opens_keeps_its_format_until_the_book_is_admitted(string name)
+    {
+        using var fixture = new Fixture("0.1.0-preview", name);
+        var ledgers = Path.Combine(fixture.Sample.BookFolder, "ledgers");
+
+        await Assert.ThrowsAsync<DaybookException>(
+            () => fixture.Sample.OpenAsync(with: builder => Own(builder).AddProjection<Unfit, Note>()));
+
+        Assert.Equal(("1", false), Format());
+        await (await fixture.Sample.OpenAsync(with: Own)).DisposeAsync();
+        Assert.Equal(("2", true), Format());
+        await SampleAssert.IsWholeAsync(fixture.Sample);
+
+        DaybookBuilder Own(DaybookBuilder builder) =>
+            builder.UseLedgers(async token => await EmbeddedLedgerStore.OpenAsync(ledgers, Sample.SmallStore, null, token));
+
+        (string Number, bool HasCleanEnd) Format() =>
+            (File.ReadAllText(Path.Combine(ledgers, "FORMAT")).Split(' ')[1], File.Exists(Path.Combine(ledgers, "CLEAN")));
     }
 
     [Theory, InlineData("0.1.0-preview", "in-doubt")]
@@ -173,6 +235,14 @@ public sealed class MigrationTests
     }
 
     public sealed record Note(string Text);
+
+    [Projection("misspelled", Categories = ["Seat"])]
+    public sealed class Misspelled : IDocumentProjection<Note>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [];
+
+        public Note? Apply(string key, Note? document, ProjectedEvent projected) => document;
+    }
 
     [Projection("unfit", Order = ProjectionOrder.ByPartition)]
     public sealed class Unfit : IDocumentProjection<Note>

@@ -26,9 +26,6 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
 {
     private readonly StoredStreams _streams = new(storage, plan.Scheduler);
     private readonly DateTimeOffset _began = plan.Time.GetUtcNow();
-    private (BookModel Model, ShapeCheck Shapes, RuleReport? Rules) _checked;
-    private RecordedShape[] _twins = [];
-    private NameCheck? _names;
 
     /// <summary>The consumers of the plugins that are admitted; null at the start.</summary>
     public DeclaredConsumers? OfPlugins { get; init; }
@@ -42,33 +39,32 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     private bool AwaitsPlugins => plan.Extension is not null && SendsCommands;
 
     /// <summary>Checks the model that the process starts with, and writes nothing.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is refused.</exception>
-    public async ValueTask CheckProcessAsync(CancellationToken cancellationToken)
-    {
-        var model = plan.Models.Now;
-        if (plan.Seams.IsChecked)
-            await DeclaredCategories.RequireKnownAsync(model, plan.ReadModels.Classes, _streams, cancellationToken).ConfigureAwait(false);
-        await CheckModelAsync(model, replaced: null, cancellationToken).ConfigureAwait(false);
-    }
+    /// <exception cref="DaybookException">It is refused; see <see cref="Refusals.ThrowIfAny"/>.</exception>
+    public ValueTask<Accepted> CheckProcessAsync(CancellationToken cancellationToken) =>
+        CheckModelAsync(plan.Models.Now, replaced: null, cancellationToken);
 
     /// <summary>Records what <see cref="CheckProcessAsync"/> has accepted.</summary>
     /// <returns>The book with its id and its new level.</returns>
-    public async ValueTask<StoredBook> RecordProcessAsync(Random random, CancellationToken cancellationToken)
+    public async ValueTask<StoredBook> RecordProcessAsync(Accepted accepted, Random random, CancellationToken cancellationToken)
     {
-        if (storage.FoundLevel < BookLevels.V06)
-            await RecordBeforeRaiseAsync(cancellationToken).ConfigureAwait(false);
+        if (storage.IsMigrating)
+        {
+            var expires = plan.Features.Services.OfType<IExpiresEvents>().Any();
+            await DeletedEventsWarning.RunAsync(storage, expires, Logger, cancellationToken).ConfigureAwait(false);
+        }
+        var twins = await RecordTwinsAsync(accepted.Model, cancellationToken).ConfigureAwait(false);
         var book = await storage.EstablishAsync(plan.KeyNaming, random, cancellationToken).ConfigureAwait(false);
-        if (book.Level < BookLevels.V06)
+        if (book.NeedsRaise)
         {
             if (AwaitsPlugins)
                 await BookMigration.NotePendingAsync(book.Coordinator, book.Level, cancellationToken).ConfigureAwait(false);
             book = await book.MigrateAsync(plan.Scheduler, plan.Time, cancellationToken).ConfigureAwait(false);
             Logger.Migrated(storage.Level, book.Level);
         }
-        if (storage.FoundLevel < BookLevels.V06 && !AwaitsPlugins)
+        if (storage.IsMigrating && !AwaitsPlugins)
             await BookMigration.CompleteAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
-        await RecordModelAsync(book, cancellationToken).ConfigureAwait(false);
-        if (SendsCommands && !_checked.Model.Shapes.IsTrial)
+        await RecordModelAsync(book, accepted, twins, cancellationToken).ConfigureAwait(false);
+        if (SendsCommands && !accepted.Model.Shapes.IsTrial)
             await new NewReactions(book, plan.Time).RecordAsync(plan.ReadModels.Reactions, cancellationToken).ConfigureAwait(false);
         if (plan.ClaimsIds)
             await book.BeginClaimPeriodIfNewAsync(cancellationToken).ConfigureAwait(false);
@@ -86,79 +82,76 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     /// <inheritdoc cref="CheckProcessAsync" path="/exception"/>
     public async ValueTask AdmitPluginsAsync(BookModel model, bool records, CancellationToken cancellationToken)
     {
-        await CheckModelAsync(model, plan.Models.Now, cancellationToken).ConfigureAwait(false);
+        var accepted = await CheckModelAsync(model, plan.Models.Now, cancellationToken).ConfigureAwait(false);
         if (!records)
             return;
-        if (storage.FoundLevel < BookLevels.V06)
-            _twins = await TimerTwins.RecordAsync(storage.Coordinator, model, cancellationToken).ConfigureAwait(false);
-        await RecordModelAsync(storage, cancellationToken).ConfigureAwait(false);
+        var twins = await RecordTwinsAsync(model, cancellationToken).ConfigureAwait(false);
+        await RecordModelAsync(storage, accepted, twins, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The checks of the first model and of each change of plugins.</summary>
-    private async ValueTask CheckModelAsync(BookModel model, BookModel? replaced, CancellationToken cancellationToken)
+    /// <summary>The checks of the first model and of each change of plugins. One error lists all that they find, except that names are
+    /// checked only once the shapes fit, because that check reads stored data with them.</summary>
+    private async ValueTask<Accepted> CheckModelAsync(BookModel model, BookModel? replaced, CancellationToken token)
     {
-        if (plan.Seams.IsChecked)
-            await ExposedKeyCheck.RunAsync(model, _streams, Logger, cancellationToken).ConfigureAwait(false);
-        var shapes = new ShapeCheck(storage, model.Shapes)
-        {
-            IsWriting = replaced is not null,
-            SendsCommands = SendsCommands,
-            IsSpread = plan.IsSpread && plan.Map.Count > 1,
-            Snapshots = new(storage, model),
-            Streams = _streams,
-            Renames = new(model, _streams, category => IsGivenUp(category, replaced)),
-        };
-        await shapes.RequireAsync(Logger, cancellationToken).ConfigureAwait(false);
-        if (plan.Seams.IsChecked && !model.Shapes.IsTrial)
-            await CheckNamesAsync(model, shapes, cancellationToken).ConfigureAwait(false);
-        _checked = (model, shapes, await CheckRulesAsync(model, shapes, cancellationToken).ConfigureAwait(false));
-    }
-
-    /// <returns>Null for a trial, which records nothing.</returns>
-    private async ValueTask<RuleReport?> CheckRulesAsync(BookModel model, ShapeCheck shapes, CancellationToken cancellationToken)
-    {
+        var refusals = new Refusals();
         var consumers = plan.ReadModels.Classes;
-        var rules = new RuleReport(storage, model, consumers.Select(consumer => consumer.Class))
-        {
-            HasSeveralPartitions = plan.Map.Count > 1,
-            TakesPlugins = plan.Models.MayChange,
-        };
-        await rules.CheckAsync(hasShapes: shapes.Earlier.Count + shapes.EarlierKeys.Count > 0, cancellationToken).ConfigureAwait(false);
+        var isChecked = plan.Seams.IsChecked;
+        if (isChecked && replaced is null)
+            await refusals.CollectAsync(DeclaredCategories.RequireKnownAsync(model, consumers, _streams, token)).ConfigureAwait(false);
+        if (isChecked)
+            await refusals.CollectAsync(ExposedKeyCheck.RunAsync(model, _streams, Logger, token)).ConfigureAwait(false);
+        var shapes = NewShapeCheck(model, replaced);
+        var shapesFit = await refusals.CollectAsync(shapes.RequireAsync(Logger, token)).ConfigureAwait(false);
+        var names = shapesFit && isChecked && !model.Shapes.IsTrial ? NewNameCheck(model, shapes) : null;
+        if (names is not null)
+            await refusals.CollectAsync(names.RequireAsync(token)).ConfigureAwait(false);
+        var rules = NewRuleReport(model);
+        var hasShapes = shapes.Earlier.Count + shapes.EarlierKeys.Count > 0;
+        await refusals.CollectAsync(rules.CheckAsync(hasShapes, token)).ConfigureAwait(false);
+        if (isChecked && storage.NeedsRaise && !plan.AllowsMissingKeys)
+            refusals.Add(await new ForeignKeyStore(storage, _streams).FindAsync(model, token).ConfigureAwait(false));
+        refusals.ThrowIfAny();
         plan.KeptOrders.Learn(rules.Kept, [.. consumers.Select(consumer => consumer.Name)]);
-        return model.Shapes.IsTrial ? null : rules;
+        return new(model, shapes, names, model.Shapes.IsTrial ? null : rules);
     }
 
-    private ValueTask CheckNamesAsync(BookModel model, ShapeCheck shapes, CancellationToken cancellationToken)
+    private ShapeCheck NewShapeCheck(BookModel model, BookModel? replaced) => new(storage, model.Shapes)
     {
-        var consumers = OfPlugins ?? new(plan.ReadModels.Classes, plan.ReadModels.Reactions) { IsGivenUp = _ => !plan.Models.MayChange };
-        _names = new NameCheck(storage, model, _streams)
-        {
-            EarlierKeys = shapes.EarlierKeys,
-            EarlierShapes = shapes.Earlier,
-            Consumers = consumers,
-            MayBePartial = plan.Models.MayChange,
-        };
-        return _names.RequireAsync(cancellationToken);
-    }
+        IsWriting = replaced is not null,
+        SendsCommands = SendsCommands,
+        IsSpread = plan.IsSpread && plan.Map.Count > 1,
+        Snapshots = new(storage, model),
+        Streams = _streams,
+        Renames = new(model, _streams, category => IsGivenUp(category, replaced)),
+    };
 
-    /// <summary>What only a book below level 0.6.0 gets.</summary>
-    private async ValueTask RecordBeforeRaiseAsync(CancellationToken cancellationToken)
+    private NameCheck NewNameCheck(BookModel model, ShapeCheck shapes) => new(storage, model, _streams)
     {
-        var expires = plan.Features.Services.OfType<IExpiresEvents>().Any();
-        await DeletedEventsWarning.RunAsync(storage, expires, Logger, cancellationToken).ConfigureAwait(false);
-        _twins = await TimerTwins.RecordAsync(storage.Coordinator, _checked.Model, cancellationToken).ConfigureAwait(false);
-    }
+        EarlierKeys = shapes.EarlierKeys,
+        EarlierShapes = shapes.Earlier,
+        Consumers = OfPlugins ?? new(plan.ReadModels.Classes, plan.ReadModels.Reactions) { IsGivenUp = _ => !plan.Models.MayChange },
+        MayBePartial = plan.Models.MayChange,
+    };
+
+    private RuleReport NewRuleReport(BookModel model) => new(storage, model, plan.ReadModels.Classes.Select(consumer => consumer.Class))
+    {
+        HasSeveralPartitions = plan.Map.Count > 1,
+        TakesPlugins = plan.Models.MayChange,
+    };
+
+    private async ValueTask<RecordedShape[]> RecordTwinsAsync(BookModel model, CancellationToken cancellationToken) =>
+        storage.IsMigrating ? await TimerTwins.RecordAsync(storage.Coordinator, model, cancellationToken).ConfigureAwait(false) : [];
 
     /// <summary>The records of the first model and of each change of plugins.</summary>
-    private async ValueTask RecordModelAsync(StoredBook book, CancellationToken cancellationToken)
+    private async ValueTask RecordModelAsync(StoredBook book, Accepted accepted, RecordedShape[] twins, CancellationToken cancellationToken)
     {
-        var (model, shapes, rules) = _checked;
+        var (model, shapes, names, rules) = accepted;
         if (rules is not null)
             await rules.RecordAsync(book, Logger, cancellationToken).ConfigureAwait(false);
-        if (_names is not null)
-            await _names.RecordAsync(Logger, cancellationToken).ConfigureAwait(false);
+        if (names is not null)
+            await names.RecordAsync(Logger, cancellationToken).ConfigureAwait(false);
         await shapes.RecordAsync(Logger, cancellationToken).ConfigureAwait(false);
-        TimerTwins.LinkRecorded(model, shapes.EarlierKeys.Concat(_twins), Logger);
+        TimerTwins.LinkRecorded(model, shapes.EarlierKeys.Concat(twins), Logger);
         FoldChanges.Report(model, shapes.Earlier, Logger);
         foreach (var aggregate in model.Aggregates)
             aggregate.WhyKeysAreOutdated = shapes.WhyKeysAreOutdated(aggregate.Category);
@@ -169,4 +162,7 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     /// <summary>A category that a model lacks may belong to a plugin that is not loaded yet.</summary>
     private bool IsGivenUp(string category, BookModel? replaced) =>
         replaced is null ? !plan.Models.MayChange : replaced.Aggregates.Any(aggregate => aggregate.Category == category);
+
+    /// <summary>A model with the checks that it has passed, which know what to record. A trial has no names and no rules.</summary>
+    internal sealed record Accepted(BookModel Model, ShapeCheck Shapes, NameCheck? Names, RuleReport? Rules);
 }

@@ -26,8 +26,9 @@ internal sealed partial class StoreOpening(BookPlan plan, Func<CancellationToken
             storage = await storage.InspectAsync(Tiers(), plan.Map, plan.KeyNaming, random, cancellationToken).ConfigureAwait(false);
             if (plan.Seams.Network?.ListensAt is { } address)
                 storage.Advertise(address);
-            var admission = await CheckAsync(storage, plan.Logger, cancellationToken).ConfigureAwait(false);
-            storage = await admission.RecordProcessAsync(random, cancellationToken).ConfigureAwait(false);
+            var admission = new BookAdmission(storage, plan);
+            var accepted = await CheckAsync(storage, admission, cancellationToken).ConfigureAwait(false);
+            storage = await admission.RecordProcessAsync(accepted, random, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -52,21 +53,20 @@ internal sealed partial class StoreOpening(BookPlan plan, Func<CancellationToken
         CheckLimits(attached.Ledgers);
         var found = await attached.InspectAsync(Tiers(), plan.Map, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken)
             .ConfigureAwait(false);
-        await CheckAsync(found, NullLogger.Instance, cancellationToken).ConfigureAwait(false);
+        await CheckAsync(found, new(found, plan) { Logger = NullLogger.Instance }, cancellationToken).ConfigureAwait(false);
     }
 
-    private async ValueTask<BookAdmission> CheckAsync(StoredBook storage, ILogger logger, CancellationToken cancellationToken)
+    private async ValueTask<BookAdmission.Accepted> CheckAsync(
+        StoredBook storage, BookAdmission admission, CancellationToken cancellationToken)
     {
-        var migrates = storage.Level < BookLevels.V06;
-        if (migrates)
-            await BookMigration.RequireStoppedAsync(storage, cancellationToken).ConfigureAwait(false);
-        var admission = new BookAdmission(storage, plan) { Logger = logger };
-        await admission.CheckProcessAsync(cancellationToken).ConfigureAwait(false);
-        if (migrates)
-            await requireConsumersAsync(cancellationToken).ConfigureAwait(false);
-        if (migrates && plan.Extension is { } plugins)
+        if (!storage.NeedsRaise)
+            return await admission.CheckProcessAsync(cancellationToken).ConfigureAwait(false);
+        await BookMigration.RequireStoppedAsync(storage, cancellationToken).ConfigureAwait(false);
+        var accepted = await admission.CheckProcessAsync(cancellationToken).ConfigureAwait(false);
+        await requireConsumersAsync(cancellationToken).ConfigureAwait(false);
+        if (plan.Extension is { } plugins)
             await plugins.CheckAgreedAsync(storage, cancellationToken).ConfigureAwait(false);
-        return admission;
+        return accepted;
     }
 
     private Func<ILedgerStore, ICoordinator, ILedgerStore>? Tiers() => plan.Tiers is not { } tiers ? null

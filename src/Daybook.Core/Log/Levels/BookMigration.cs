@@ -1,4 +1,4 @@
-using System.Text;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Coordination;
 
@@ -31,8 +31,7 @@ internal static class BookMigration
     /// <summary>Notes that data of a level is about to be in a book of at least level 0.6.0. Does nothing from that level on.</summary>
     public static Task NotePendingAsync(ICoordinator coordinator, Version from, CancellationToken cancellationToken) =>
         from >= BookLevels.V06 ? Task.CompletedTask : s_pending.ChangeAsync(
-            coordinator, found => found?.Value.ToArray() ?? Encoding.UTF8.GetBytes($$"""{"format":1,"from":"{{from}}"}"""),
-            cancellationToken);
+            coordinator, found => found?.Value.ToArray() ?? new PendingMigration(CheckRecords.Format, from).ToBytes(), cancellationToken);
 
     /// <returns>The level that was noted; null if no migration is pending.</returns>
     public static async ValueTask<Version?> ReadPendingAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
@@ -49,6 +48,8 @@ internal static class BookMigration
 internal sealed record PendingMigration(int Format, Version From) : ICheckRecord
 {
     public bool IsWhole() => From is not null;
+
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, MigrationJson.Default.PendingMigration);
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

@@ -18,7 +18,7 @@ internal sealed partial record StoredBook
         try
         {
             book = await book.InspectAsync(tiers, map, choice, random, cancellationToken).ConfigureAwait(false);
-            if (book.Level < BookLevels.V06)
+            if (book.NeedsRaise)
                 await BookMigration.RequireStoppedAsync(book, cancellationToken).ConfigureAwait(false);
             await BookMigration.NotePendingAsync(book.Coordinator, book.Level, cancellationToken).ConfigureAwait(false);
             book = await book.EstablishAsync(choice, random, cancellationToken).ConfigureAwait(false);
@@ -69,7 +69,7 @@ internal sealed partial record StoredBook
     /// <summary>Raises an established book to level 0.6.0, unless it has reached that. Each takeover then raises its journal.</summary>
     public async ValueTask<StoredBook> MigrateAsync(Scheduler scheduler, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (Level >= BookLevels.V06)
+        if (!NeedsRaise)
             return this;
         await new LevelRaise(this, scheduler, time).MigrateAsync(cancellationToken).ConfigureAwait(false);
         return this with { Level = BookLevels.V06 };

@@ -34,6 +34,12 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     /// same as <see cref="Level"/>.</summary>
     public Version FoundLevel { get; init; } = BookLevels.V06;
 
+    /// <summary>Whether its <see cref="Level"/> is below 0.6.0, so that nothing may be written to its journals yet.</summary>
+    public bool NeedsRaise => Level < BookLevels.V06;
+
+    /// <summary>Whether its <see cref="BookMigration"/> was incomplete when it was opened. The level may have been raised.</summary>
+    public bool IsMigrating => FoundLevel < BookLevels.V06;
+
     /// <summary>Whether no partition had ever had an owner when it was opened.</summary>
     public bool IsNew { get; init; }
 

@@ -1,8 +1,5 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
-using Daybook.Core.Rpc;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Operations;
@@ -70,19 +67,8 @@ internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, Ke
         var record = await CheckRecords.Keys.ReadAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var erased in CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses)?.Erased ?? [])
             erasures[erased.Subject] = erased.At;
-        var own = (await book.ReadMapAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);
-        var view = await partition.ViewOfAsync(own, cancellationToken).ConfigureAwait(false);
-        await foreach (var e in partition.Reader.BackwardsAsync(own.Value, view, long.MaxValue, cancellationToken).UntilTruncated()
-            .ConfigureAwait(false))
-        {
-            if (e.Type == DataSubjectForgotten.Type
-                && JsonSerializer.Deserialize(e.Data.Span, ErasureJson.Default.DataSubjectForgotten) is { } forgotten)
-                erasures[forgotten.Subject] = forgotten.At;
-        }
+        await foreach (var erased in StoredErasures.ReadAsync(book, partition!, cancellationToken).ConfigureAwait(false))
+            erasures[erased.Subject] = erased.At;
         return erasures;
     }
 }
-
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
-[JsonSerializable(typeof(DataSubjectForgotten))]
-internal sealed partial class ErasureJson : JsonSerializerContext;

@@ -33,7 +33,7 @@ internal sealed class BookAgreement(Func<StoredBook, bool, CancellationToken, Va
             return;
         var book = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         await agree(book, considers, cancellationToken).ConfigureAwait(false);
-        if (considers || _isMigrated || book.FoundLevel >= BookLevels.V06)
+        if (considers || _isMigrated || !book.IsMigrating)
             return;
         await BookMigration.CompleteAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         _isMigrated = true;

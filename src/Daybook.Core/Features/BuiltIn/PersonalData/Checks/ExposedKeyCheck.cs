@@ -10,15 +10,17 @@ internal static partial class ExposedKeyCheck
 {
     public static async ValueTask RunAsync(BookModel model, StoredStreams streams, ILogger logger, CancellationToken cancellationToken)
     {
+        var mistakes = new ModelMistakes();
         foreach (var exposed in model.Codec.Personal.Exposed)
         {
             LogExposed(logger, exposed.Member);
             if (exposed.IsDirect && await streams.AreEmptyAsync(exposed.Categories, cancellationToken).ConfigureAwait(false))
-                throw new DaybookException(ErrorCode.InvalidArgument,
+                mistakes.Add(
                     $"[PersonalData] cannot protect '{exposed.Member}': it is the key of an aggregate, and stream names are not " +
                     "encrypted. Use an id that reveals nothing about the person, and use [Unique] to keep the value unique. Or " +
                     "remove the attribute.");
         }
+        mistakes.ThrowIfAny();
     }
 
     [LoggerMessage(1227, LogLevel.Warning, "{Member} is personal data and part of stream names, where it cannot be erased")]

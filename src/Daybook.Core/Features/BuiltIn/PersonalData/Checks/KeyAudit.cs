@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Rpc;
+using Daybook.Diagnostics;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Features;
@@ -9,6 +10,9 @@ namespace Daybook.Core.Features;
 /// <param name="isForgotten">Whether the book has forgotten a subject, which then needs no key.</param>
 internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForgotten)
 {
+    /// <summary>The usual value of <see cref="EnoughForeign"/>.</summary>
+    public const int ManyKeys = 250_000;
+
     private const int AtOnce = 1000;
 
     /// <summary>A smaller book is read again at each start until it has personal data.</summary>
@@ -25,6 +29,9 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
 
     /// <summary>The audit ends once so many keys are lost and none is right. The list of all subjects may not fit in memory.</summary>
     public int EnoughForeign { get; init; } = int.MaxValue;
+
+    /// <summary>Whether the audit ends at the first right key, which shows that the store is not foreign.</summary>
+    public bool EndsAtRightKey { get; init; }
 
     /// <summary>The subjects for which the store has no key or the wrong one.</summary>
     public HashSet<string> Lost { get; } = new(StringComparer.Ordinal);
@@ -59,17 +66,19 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
         return [.. audit.Lost.Order(StringComparer.Ordinal).Select(subject => new StreamId(subject))];
     }
 
-    public async Task RunAsync(CheckedBook book, CancellationToken cancellationToken)
+    public Task RunAsync(CheckedBook book, CancellationToken cancellationToken) => RunAsync(
+        book.EventsAsync(cancellationToken), book.NewMeter("The comparison of the key store with the book", "events"), cancellationToken);
+
+    public async Task RunAsync(IAsyncEnumerable<RecordedEvent> events, ProgressMeter? progress, CancellationToken cancellationToken)
     {
-        var progress = book.NewMeter("The comparison of the key store with the book", "events");
-        await foreach (var recorded in book.EventsAsync(cancellationToken).ConfigureAwait(false))
+        await foreach (var recorded in events.ConfigureAwait(false))
         {
             _events++;
-            progress.Add();
+            progress?.Add();
             _untried.AddRange(SealedPartsOf(recorded).Where(part => _seen.Add(part.Subject)));
-            if (_untried.Count >= AtOnce)
+            if (_untried.Count >= (EndsAtRightKey && !_hasSubjects ? 1 : AtOnce))
                 await TryKeysAsync(cancellationToken).ConfigureAwait(false);
-            if (IsForeign && Lost.Count >= EnoughForeign)
+            if (_lastRight is null ? Lost.Count >= EnoughForeign : EndsAtRightKey)
                 return;
         }
         if (_untried.Count > 0)

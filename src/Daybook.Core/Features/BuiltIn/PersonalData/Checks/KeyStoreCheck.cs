@@ -23,7 +23,6 @@ internal sealed partial class KeyStoreCheck(
     CheckedBook book, SubjectKeyRing keys, bool mayLackKeys, ILogger logger, CancellationToken closing)
     : IOpeningCheck, IAsyncDisposable
 {
-    private const int EnoughForeign = 250_000;
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -198,7 +197,7 @@ internal sealed partial class KeyStoreCheck(
             _witnesses.AllowCreating();
             return;
         }
-        var audit = new KeyAudit(keys.Store, _erasures.ContainsKey) { EnoughForeign = mayLackKeys ? int.MaxValue : EnoughForeign };
+        var audit = new KeyAudit(keys.Store, _erasures.ContainsKey) { EnoughForeign = mayLackKeys ? int.MaxValue : KeyAudit.ManyKeys };
         await audit.RunAsync(book, closing).ConfigureAwait(false);
         _lost = audit.Lost;
         _missing = new MissingKeys(audit.Lost);
@@ -206,7 +205,7 @@ internal sealed partial class KeyStoreCheck(
         if (audit.Lost.Count > 0)
             LogLost(logger, audit.Lost.Count, MissingKeys.Describe(audit.Lost));
         if (audit.IsForeign && !mayLackKeys)
-            _refusal = Foreign(audit.Lost);
+            _refusal = ForeignKeyStore.Refusal(audit.Lost);
         else if (await OwnersHaveOtherStoreAsync().ConfigureAwait(false))
             _isPostponed = true;
         else
@@ -235,13 +234,6 @@ internal sealed partial class KeyStoreCheck(
         var mark = await audit.MarkAsync(book.Scheduler.NewId(), book.Node is { Ownership.IsWhole: false }, closing).ConfigureAwait(false);
         await _witnesses.AddAsync(mark, closing).ConfigureAwait(false);
     }
-
-    private static DaybookException Foreign(HashSet<string> lost) => new(ErrorCode.Corrupted,
-        $"The key store has none of this book's keys. Keys are missing for {(lost.Count < EnoughForeign ? "" : "at least ")}{lost.Count} " +
-        $"data subjects: {MissingKeys.Describe(lost)}. " +
-        "Backups contain no keys, and keys move with a book only into PostgreSQL: copy them with 'daybook keys copy', or choose the " +
-        "right store with UseSubjectKeys. If they are permanently lost, open the book with AllowMissingSubjectKeys and forget the " +
-        "subjects that Admin.FindMissingSubjectKeysAsync returns.");
 
     [LoggerMessage(1220, LogLevel.Error,
         "The key store lacks the keys of {Count} data subjects: {Subjects}. FindMissingSubjectKeysAsync lists them all")]
