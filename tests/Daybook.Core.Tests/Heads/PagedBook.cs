@@ -23,6 +23,9 @@ internal sealed class PagedBook
 
     public bool RefusesRuns { get; set; }
 
+    /// <summary>Sets <see cref="RefusesRuns"/> once so many more runs have been created.</summary>
+    public int? RunsLeft { get; set; }
+
     public DaybookBuilder Builder()
     {
         var builder = Books.Builder(Ledgers, Records, options => (options.Partitions, options.CommandWindow) = (1, 1000));
@@ -63,9 +66,15 @@ internal sealed class PagedBook
 
     private sealed class Refusing(PagedBook book) : ForwardingLedgers(book.Stored)
     {
-        public override ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
-            book.RefusesRuns && LedgerOrigin.TryRead(metadata.Span) is { Purpose: LedgerPurpose.Heads }
+        public override ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
+        {
+            if (LedgerOrigin.TryRead(metadata.Span) is not { Purpose: LedgerPurpose.Heads })
+                return base.CreateAsync(metadata, cancellationToken);
+            if (book.RunsLeft-- == 0)
+                book.RefusesRuns = true;
+            return book.RefusesRuns
                 ? throw new DaybookException(ErrorCode.StoreFailed, "The disk is full.")
                 : base.CreateAsync(metadata, cancellationToken);
+        }
     }
 }

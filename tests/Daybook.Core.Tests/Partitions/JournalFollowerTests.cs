@@ -2,6 +2,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Heads;
+using Daybook.Core.Tests.Upgrading;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 using Daybook.Testing.Faults;
@@ -84,6 +85,27 @@ public sealed class JournalFollowerTests
             await CatchUpAsync();
 
         await ExpectWholeAsync(other, 5);
+    }
+
+    [Fact]
+    public async Task Runs_of_an_interrupted_conversion_count_only_once_the_replay_has_reached_them()
+    {
+        await using (var book = await _book.OpenAsync())
+            await AddAsync(book, "w", 30);
+        await OldLevels.DropIndexesAsync(_book.Records);
+        var takeover = new JournalTakeover(_book.Ledgers, _book.Records, s_journal, Scheduler.ThreadPool);
+        await using (var journal = await takeover.RunAsync(new Epoch(50), default))
+        {
+            await CatchUpAsync();
+            using var heads = new HeadIndexer(new JournalHeads(journal), HeadMemory.Default(Scheduler.ThreadPool));
+            var state = await new PartitionRecovery(1000, warning => throw warning, dirtyHeads: 1000)
+                .RunAsync(journal.Reader, journal.RecoveredNext, default);
+            await heads.SpillAsync(state.Streams, end: default, default);
+        }
+
+        await ExpectWholeAsync(_book, 30);
+
+        Assert.Null((await _book.ManifestAsync()).Heads!.Before(new JournalOffset(29))); // a restore to there must not find all 30
     }
 
     private static async Task AddAsync(Book book, string prefix, int count)

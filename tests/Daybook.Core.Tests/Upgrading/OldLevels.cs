@@ -16,11 +16,19 @@ internal static class OldLevels
             await records.DeleteAsync(naming.Key, naming.Version);
         else
             await records.UpdateAsync(naming.Key, NamingRecord.ToBytes(spelling, new(level)), naming.Version);
+        await ChangeManifestsAsync(records, manifest => manifest with { Level = level });
+    }
+
+    /// <summary>Drops the indexes that 0.2.0 did not have, and the recovery points that need them. No journal may be truncated.</summary>
+    public static Task DropIndexesAsync(ICoordinator records) =>
+        ChangeManifestsAsync(records, manifest => manifest with { Heads = null, Summaries = null, RecoveryPoint = null });
+
+    private static async Task ChangeManifestsAsync(ICoordinator records, Func<JournalManifest, JournalManifest> change)
+    {
         foreach (var key in await records.ListAsync(BookKeys.Journals))
         {
             var record = (await records.ReadAsync(key))!;
-            var manifest = JournalManifest.Parse(key, record.Value.Span) with { Level = level };
-            await records.UpdateAsync(key, manifest.ToBytes(), record.Version);
+            await records.UpdateAsync(key, change(JournalManifest.Parse(key, record.Value.Span)).ToBytes(), record.Version);
         }
     }
 }
