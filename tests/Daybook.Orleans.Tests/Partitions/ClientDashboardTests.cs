@@ -147,7 +147,7 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
 
     public sealed record Counted(int Events);
 
-    [Projection("thirteens", Version = 1)]
+    [Projection("thirteens", Version = 1, Order = ProjectionOrder.ByPartition)]
     public sealed class Thirteens : IDocumentProjection<Counted>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => [projected.Recorded.Stream.Value];

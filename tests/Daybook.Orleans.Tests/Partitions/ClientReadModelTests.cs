@@ -35,11 +35,12 @@ public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest
     public async Task Read_waits_for_the_first_attempt_to_open_the_store()
     {
         var reached = new TaskCompletionSource();
-        await using var cluster = new MemoryCluster(book => book.AddProjection<PurseTotals, PurseTotal>().UseProjectionSink(async token =>
-        {
-            await reached.Task.WaitAsync(token);
-            return new MemoryProjections();
-        }));
+        await using var cluster = new MemoryCluster(book => book.AddProjection<PurseTotalsByPartition, PurseTotal>()
+            .UseProjectionSink(async token =>
+            {
+                await reached.Task.WaitAsync(token);
+                return new MemoryProjections();
+            }));
         await cluster.AddAsync();
         var totals = (await cluster.ConnectAsync()).Services.GetRequiredService<IReadModel<PurseTotal>>();
         var read = totals.GetAsync("p1").AsTask();

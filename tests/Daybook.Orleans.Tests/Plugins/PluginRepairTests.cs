@@ -1,3 +1,6 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Tests.Upgrading;
 using Daybook.Hosting;
 using Daybook.Plugins;
 using Daybook.Plugins.Tests;
@@ -62,6 +65,42 @@ public sealed class PluginRepairTests
         {
             await stored.WritePluginsAsync(record, (await stored.ReadPluginsAsync(default))!.Version, default);
             Assert.Contains("daybook plugins record remove", (await FailsAsync(server, folder.Root)).Message, StringComparison.Ordinal);
+        }
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Soak]
+    public async Task Old_book_migrates_only_once_the_tool_has_replaced_plugins_that_are_refused()
+    {
+        await using var server = await PostgresServer.StartAsync();
+        using var folder = new PluginFolder();
+        var withId = Stock.First.Replace(
+            "public static Item Create", "public string? Id { get; init; } public static Item Create", StringComparison.Ordinal);
+        folder.Write("stock", "1.0", withId);
+        await RunAsync(server, folder.Root);
+        await using var stored = await Store(new DaybookBuilder(), server).Setup.OpenStoresAsync(default);
+        var rules = (await stored.Coordinator.ReadAsync("features/rules"))!;
+        await stored.Coordinator.DeleteAsync(rules.Key, rules.Version);
+        await OldLevels.LowerAsync(stored.Coordinator, BookLevels.V04);
+        folder.Write("stock", "2.0", $"[assembly: DaybookEdition(1)] {withId}");
+
+        await ExpectRefusedAsync("Id is set to the aggregate's key");
+        var outdated = PluginPackage.AllIn(Checkout.PathOf("tests", "Releases", "0.6.0", "outdated-plugin"), new());
+        var record = await AgreedPlugins.UploadAsync(stored with { Id = (await stored.ReadIdAsync(default))!.Value }, outdated, default);
+        await record.WriteAsync(stored, (await stored.ReadPluginsAsync(default))!.Version, default);
+        await ExpectRefusedAsync("no longer has");
+        await RecordAsync(server, 0, "stock 2.0", "replace", folder.Root, "--yes");
+        Assert.Equal(BookLevels.V04, await StoredBook.ReadLevelAsync(stored.Coordinator, default));
+
+        Assert.Equal("2.0", await RunAsync(server, folder.Root));
+        Assert.Equal(BookLevels.V06, await StoredBook.ReadLevelAsync(stored.Coordinator, default));
+        Assert.Null(await BookMigration.ReadPendingAsync(stored.Coordinator, default));
+
+        async Task ExpectRefusedAsync(string reason)
+        {
+            var message = (await FailsAsync(server, folder.Root)).Message;
+            Assert.Contains(reason, message, StringComparison.Ordinal);
+            Assert.Contains("daybook plugins record replace", message, StringComparison.Ordinal);
+            Assert.Equal(BookLevels.V04, await StoredBook.ReadLevelAsync(stored.Coordinator, default));
         }
     }
 
