@@ -1,4 +1,7 @@
 using System.Diagnostics;
+using Daybook.Coordination;
+using Daybook.Core.Tests.Upgrading;
+using Daybook.Embedded.Coordination;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
@@ -17,6 +20,21 @@ public sealed class LargeBookTests(OutgrownBook outgrown, ITestOutputHelper outp
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Book_of_level_0_2_0_migrates_within_the_heap()
+    {
+        var book = Copy();
+        await using (var records = await LocalCoordinator.OpenAsync(Path.Combine(book, "coordination")))
+        {
+            await OldLevels.DropIndexesAsync(records);
+            await OldLevels.LowerAsync(records, BookLevels.V02);
+        }
+
+        await SucceedAsync("migrate", () => OutgrownBook.LibraryAsync("list", book));
+
+        Assert.Equal(OutgrownBook.Payments + 1, (await ToolAsync("streams", "list", "--book", book)).Count(c => c == '\n'));
+    }
 
     [Theory]
     [InlineData("list fold")]
@@ -80,7 +98,7 @@ public sealed class LargeBookTests(OutgrownBook outgrown, ITestOutputHelper outp
     }
 }
 
-/// <summary>A book that was written at level 0.2.0 in a large heap, and a copy that was converted in the small one.</summary>
+/// <summary>A book whose streams do not fit into the heap of its processes.</summary>
 public sealed class OutgrownBook : IAsyncLifetime, IDisposable
 {
     public const int Payments = 400_000;
