@@ -85,6 +85,8 @@ public sealed class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsy
     {
         Findings = Findings, Logger = _engine.Plan.Logger, HandlerTimeout = _engine.Plan.Limits.HandlerTimeout, Node = _engine.Services,
         IsServedByOthers = () => !_engine.Services.Ownership.IsWhole && !_engine.Node.OwnsAny,
+        Members = () =>
+            [.. _engine.Node.Members.Select(one => one is null ? null : new CheckedMember(one.Categories ?? [], one.Unique, one.Owns))],
     };
 
     /// <summary>How far its start is.</summary>

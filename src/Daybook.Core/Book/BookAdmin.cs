@@ -121,7 +121,7 @@ public sealed class BookAdmin
     /// <remarks>
     /// It reads every aggregate that has such a property, and protects the values that are not protected yet. The book stays in use, and it
     /// is safe to call again. A book does this automatically when a unique property has changed, and logs the conflicts. Call it to get the
-    /// full list, and after a rolling release of such a change, during which the old release may have stored values.
+    /// full list.
     /// </remarks>
     /// <param name="cancellationToken">Cancels the backfill. Values that are already protected stay protected.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos. After a transient

@@ -18,8 +18,40 @@ public sealed class NewMarkTests
 
         await _book.RefuseThenAcceptAsync(Of<LentTo>, "has the new tag 'reader'", "version 1 of 'copy/a'");
 
-        await RunAsync(Of<Lent>(), new Lend<Lent>("b", new("b", "ann", "bob")));
+        await RunAsync(Of<Lent>());
         await RunAsync(Of<LentTo>());
+    }
+
+    [Fact]
+    public async Task Tag_that_is_rolled_forward_again_is_refused_for_the_events_in_between()
+    {
+        await RunAsync(Of<Lent>());
+        await RunAsync(Of<LentTo>(), [.. Enumerable.Range(0, 700).Select(i => new Lend<LentTo>($"a{i}", new($"a{i}", $"r{i}", "bob")))]);
+        await RunAsync(Of<Lent>(), new Lend<Lent>("b", new("b", "ann", "bob")));
+        await RunAsync(Of<Lent>());
+
+        await _book.RefuseThenAcceptAsync(Of<LentTo>, "has the restored tag 'reader'", "version 1 of 'copy/b'");
+    }
+
+    [Fact]
+    public async Task Rollback_to_a_removed_tag_starts_and_fails_the_commands_that_need_it()
+    {
+        await RunAsync(Of<LentTo>());
+        await RunAsync(Of<Lent>(), new Lend<Lent>("a", new("a", "ann", "bob")));
+        await RunAsync(Of<LentTo>());
+
+        var command = new Lend<LentTo>("b", new("b", "ann", "bob"));
+        var error = await Assert.ThrowsAsync<DaybookException>(() => RunAsync(Of<LentTo>(), command));
+
+        Assert.Contains("Commands of 'reader' fail", error.Message, StringComparison.Ordinal);
+        await RunAsync(Accepting(Of<LentTo>(), error.Message), command);
+    }
+
+    [Fact]
+    public async Task New_tag_is_refused_while_a_release_without_it_is_running()
+    {
+        await using var old = await Of<Lent>().OpenAsync();
+        await _book.RefuseAsync(Of<LentTo>(), "events that the running release may store");
     }
 
     [Fact]
@@ -53,8 +85,8 @@ public sealed class NewMarkTests
         await RunAsync(Of<Lent>(), new Lend<Lent>("a", new("a", "ann", "bob")));
         await TruncateAsync(Of<Lent>());
 
-        await _book.RefuseAsync(await WithItsFoldAsync<LentTo>(), "events that earlier releases may have stored");
-        await RunAsync(await WithItsFoldAsync<LentOnAdviceOnly>());
+        await _book.RefuseAsync(Of<LentTo>(), "events that earlier releases may have stored");
+        await RunAsync(Of<LentOnAdviceOnly>());
     }
 
     [Fact]
@@ -91,11 +123,6 @@ public sealed class NewMarkTests
         await _book.ForgetNamesAsync();
         await RunAsync(Of<NamedWithPhone>());
     }
-
-    /// <summary>Another event class changes the fold of these states, which a truncated book refuses first.</summary>
-    private async Task<DaybookBuilder> WithItsFoldAsync<TEvent>()
-        where TEvent : notnull => Acceptance().Matches(await _book.RefuseAsync(Of<TEvent>(), "The fold of"))
-        .Aggregate(Of<TEvent>(), (release, call) => release.AcceptShape(call.Groups[1].Value, call.Groups[2].Value));
 
     private static DaybookBuilder Of<TEvent>(Releases book)
         where TEvent : notnull => book.Builder().AddHandlers(typeof(Lending<TEvent>)).AddAggregate<Reader<TEvent>>();

@@ -28,6 +28,13 @@ internal sealed partial class Releases
         return string.Join('\n', log.Lines);
     }
 
+    /// <summary>Adds the call that a message names.</summary>
+    public static DaybookBuilder Accepting(DaybookBuilder release, string message)
+    {
+        var call = Acceptance().Match(message).Groups;
+        return release.AcceptShape(call[1].Value, call[2].Value);
+    }
+
     /// <summary>Deletes the events of the earlier starts.</summary>
     public static async Task TruncateAsync(DaybookBuilder release)
     {

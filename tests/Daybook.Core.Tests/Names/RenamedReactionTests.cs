@@ -1,6 +1,7 @@
 using Daybook.Core.Tests.Engine;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Servers;
 using static Daybook.Core.Tests.Names.Releases;
 using static Daybook.Core.Tests.Names.RenamedTimerTests;
 
@@ -65,6 +66,69 @@ public sealed class RenamedReactionTests
     }
 
     [Fact]
+    public async Task Step_that_is_renamed_and_sent_as_an_object_is_refused_but_one_that_keeps_its_name_is_not()
+    {
+        await LeaveBacklogAsync<MailWithNamedStep>();
+        await _book.RefuseAsync(Of<MailWithObject>(), "sends a command as the step 'any' instead of 'buy'");
+        Assert.DoesNotContain("as the step", await RunAsync(Of<MailWithSameStep>()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Rollback_of_a_renamed_step_parks_at_the_event_whose_command_was_sent()
+    {
+        await RunAsync(Of<Selling>());
+        await using (var renamed = await Of<FailingAfterStep>().OpenAsync())
+        {
+            await renamed.Send(new Hold("a"));
+            await ErrorAsync(renamed, "after its step");
+        }
+        await RunAsync(Of<Selling>());
+
+        await using var book = await Of<Selling>().OpenAsync();
+
+        await ErrorAsync(book, "has sent a command for this event as the step 'buy'");
+        Assert.Equal(2, (await book.ReadAsync<Seat>("a")).Version.Value);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Rollback_of_a_renamed_reaction_waits_until_it_is_told_whether_both_are_the_same(bool areSame)
+    {
+        await RunAsync(Of<Selling>());
+        await using (var renamed = await Of<Sales>().OpenAsync())
+            await CatchUpAsync(renamed, "sales");
+        string error;
+        await using (var book = await Of<Selling>().OpenAsync())
+        {
+            error = await ErrorAsync(book, "'sales' has run in place of 'mail'");
+            Assert.Equal(2, (await book.ReadAsync<Seat>("a")).Version.Value);
+            if (!areSame)
+                await book.Admin.RetireReactionAsync("sales");
+        }
+
+        await using var next = await (areSame ? Accepting(Of<Selling>(), error) : Of<Selling>()).OpenAsync();
+        await CatchUpAsync(next, "mail");
+
+        Assert.Equal(areSame ? 3 : 4, (await next.ReadAsync<Seat>("a")).Version.Value);
+    }
+
+    [Fact]
+    public async Task Reaction_that_ran_next_to_another_is_not_held_by_it()
+    {
+        await RunAsync(Of<Mail>());
+        await RunAsync(Of<Post>());
+        await RunAsync(Of<Mail>().AddReaction<Post>());
+        await using (var other = await Of<Post>().OpenAsync())
+            await CatchUpAsync(other, "post");
+
+        await using var book = await Of<Mail>().OpenAsync();
+        await CatchUpAsync(book, "mail");
+
+        Assert.All(book.Projections.Status, status => Assert.Null(status.Error));
+    }
+
+    [Fact]
     public async Task Step_can_be_renamed_once_the_reaction_has_caught_up()
     {
         await using (var first = await Of<Mail>().OpenAsync())
@@ -83,6 +147,14 @@ public sealed class RenamedReactionTests
     {
         var accepted = Assert.IsType<Outcome.Accepted>(await book.Send(new Hold("a")));
         await book.Projections.WaitForAsync(ProjectionId.ReactionPrefix + reaction, accepted.Position);
+    }
+
+    private static async Task<string> ErrorAsync(Book book, string cause)
+    {
+        string? error = null;
+        await Wait.UntilAsync(() => (error = book.Projections.Status.Select(status => status.Error)
+            .FirstOrDefault(each => each?.Contains(cause, StringComparison.Ordinal) == true)) is not null, cause);
+        return error!;
     }
 
     private async Task LeaveBacklogAsync<TReaction>()
@@ -124,6 +196,49 @@ public sealed class RenamedReactionTests
         {
             await Task.Yield();
             await context.SendAsync(new Buy(context.Recorded.Stream.Key), step, cancellationToken: cancellationToken);
+        }
+    }
+
+    [Reaction("mail")]
+    private sealed class MailWithObject : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => false;
+
+        public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
+            await context.SendAsync<object>(new Buy("a"), "any", cancellationToken: cancellationToken);
+    }
+
+    [Reaction("mail")]
+    private sealed class MailWithSameStep : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => false;
+
+        public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
+            await context.SendAsync<object>(new Buy("a"), "buy", cancellationToken: cancellationToken);
+    }
+
+    /// <summary>Adds one event to a seat after its first.</summary>
+    [Reaction("mail")]
+    private class Selling : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => projected is { Body: Touched, Recorded.Version.Value: 1 };
+
+        public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
+            await context.SendAsync(new Buy("a"), cancellationToken: cancellationToken);
+    }
+
+    [Reaction("sales")]
+    private sealed class Sales : Selling;
+
+    [Reaction("mail")]
+    private sealed class FailingAfterStep : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => projected is { Body: Touched, Recorded.Version.Value: 1 };
+
+        public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
+        {
+            await context.SendAsync(new Buy("a"), "buy", cancellationToken: cancellationToken);
+            throw new InvalidOperationException("It fails after its step.");
         }
     }
 

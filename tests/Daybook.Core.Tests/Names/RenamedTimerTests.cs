@@ -54,11 +54,57 @@ public sealed class RenamedTimerTests
     }
 
     [Fact]
-    public async Task Rollback_starts_and_reports_the_timers_that_it_cannot_cancel()
+    public async Task Handler_that_sets_the_new_name_without_cancelling_the_old_one_is_refused()
+    {
+        await RunAsync(Of(typeof(First)), new Hold("a"));
+        await _book.RefuseThenAcceptAsync(
+            () => Of(typeof(NotReplacing)), "The handler of 'Hold'", "without cancelling the old name 'expiry'");
+    }
+
+    [Fact]
+    public async Task Cancellation_that_a_later_release_drops_from_one_handler_is_refused()
+    {
+        await RunAsync(Of(typeof(First)), new Hold("a"));
+        await RunAsync(Of(typeof(CancellingBoth)));
+        await _book.RefuseAsync(Of(typeof(NotReplacing)), "without cancelling the old name 'expiry'");
+    }
+
+    [Theory]
+    [InlineData(typeof(Renamed))]
+    [InlineData(typeof(NotReplacing))]
+    public async Task Rename_together_with_the_upgrade_of_daybook_is_refused(Type next)
+    {
+        await RunAsync(Of(typeof(First)), new Hold("a"));
+        await _book.ForgetNamesAsync();
+        await _book.RefuseThenAcceptAsync(() => Of(next), "'expiry'", "'seat/a' has such a timer");
+    }
+
+    [Theory]
+    [InlineData(typeof(WithAnotherTimer), false)]
+    [InlineData(typeof(WithAnotherTimer), true)]
+    [InlineData(typeof(Computing), true)]
+    [InlineData(typeof(Dropped), true)]
+    public async Task Name_that_was_not_replaced_is_admitted(Type next, bool isOfEarlierDaybook)
+    {
+        await RunAsync(Of(typeof(First)), new Hold("a"));
+        if (isOfEarlierDaybook)
+            await _book.ForgetNamesAsync();
+        Assert.DoesNotContain("timer name", await RunAsync(Of(next)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Rollback_starts_and_fails_only_the_commands_that_would_leave_a_timer_pending()
     {
         await RunAsync(Of(typeof(First)));
         await RunAsync(Of(typeof(Renamed)), new Hold("a"));
-        Assert.Contains("no longer use the timer name 'deadline'", await RunAsync(Of(typeof(First))), StringComparison.Ordinal);
+        var log = await RunAsync(Of(typeof(First)), new Hold("b"), new Buy("b"));
+
+        var error = await Assert.ThrowsAsync<DaybookException>(() => RunAsync(Of(typeof(First)), new Buy("a")));
+
+        Assert.Contains("no longer use the timer name 'deadline'", log, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.Unavailable, error.Code);
+        Assert.Contains("'seat/a' has the timer 'deadline'", error.Message, StringComparison.Ordinal);
+        await RunAsync(Accepting(Of(typeof(First)), error.Message), new Buy("a"));
     }
 
     [Fact]
@@ -77,7 +123,8 @@ public sealed class RenamedTimerTests
         var record = (await _book.Records.ReadAsync("features/names"))!;
         await RunAsync(Of(typeof(First)));
 
-        Assert.Equal("""{"format":1,"admitted":["b2ee6715d149","f8a2e0e70838"],"groups":{"timers/seat":["expiry"]}}""",
+        Assert.Equal(
+            """{"format":1,"admitted":["6c699af7dd8c","a0d2c82a78a4","b2ee6715d149","f8a2e0e70838"],"groups":{"timers/seat":["expiry"]}}""",
             Encoding.UTF8.GetString(record.Value.Span));
         Assert.Equal(record.Version, (await _book.Records.ReadAsync(record.Key))!.Version);
     }
@@ -149,9 +196,32 @@ public sealed class RenamedTimerTests
     {
         private static readonly string[] s_names = ["expiry", "deadline"];
 
-        public static Decision Handle(Hold c, Seat? seat, CommandContext context) => Holding(c, context, "deadline");
+        public static Decision Handle(Hold c, Seat? seat, CommandContext context) => Holding(c, context, "deadline").Cancel("expiry");
 
         public static Decision Handle(Buy c, Seat seat) => s_names.Aggregate(Decision.Emit(new Touched()), (all, name) => all.Cancel(name));
+    }
+
+    internal static class NotReplacing
+    {
+        public static Decision Handle(Hold c, Seat? seat, CommandContext context) => Holding(c, context, "deadline");
+
+        public static Decision Handle(Buy c, Seat seat) => Decision.Emit(new Touched()).Cancel("deadline").Cancel("expiry");
+    }
+
+    internal static class WithAnotherTimer
+    {
+        public static Decision Handle(Hold c, Seat? seat, CommandContext context) =>
+            Decision.Emit(new Touched()).Schedule(new Hold(c.Seat), context.Time.AddDays(30), "renewal");
+
+        public static Decision Handle(Buy c, Seat seat) => Decision.Emit(new Touched()).Cancel("expiry");
+    }
+
+    internal static class Computing
+    {
+        public static Decision Handle(Hold c, Seat? seat, CommandContext context) =>
+            Holding(c, context, seat is null ? c.Seat : "again");
+
+        public static Decision Handle(Buy c, Seat seat) => Decision.Emit(new Touched());
     }
 
     internal static class OnlySetting

@@ -28,6 +28,14 @@ public sealed class StartCheckTests
         ExpectRefusalAsync(() => Upcasting().AddReaction<HalfChanged>(), "half");
 
     [Fact]
+    public async Task Reaction_whose_set_of_types_has_only_the_old_one_is_refused()
+    {
+        await ExpectRefusalAsync(() => Upcasting().AddReaction<Listing>(), "listing");
+        await ExpectRefusalAsync(() => Upcasting().AddReaction<HalfListing>(), "half_listing");
+        Assert.Null(await FailureAsync(Upcasting().AddReaction<ListingBoth>()));
+    }
+
+    [Fact]
     public async Task Consumer_of_an_interface_that_the_new_type_lacks_is_refused_before_anything_is_recorded()
     {
         var refused = await Refused.OpeningAsync(Builder().AddUpcast<Audited, Scored>(_ => new(1)).AddReaction<Auditing>());
@@ -98,6 +106,37 @@ public sealed class StartCheckTests
 
         public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
             context.Event is Scored ? default : throw new InvalidCastException();
+    }
+
+    [Reaction("listing")]
+    private sealed class Listing : IReaction
+    {
+        private static readonly HashSet<Type> s_types = [typeof(OldScored)];
+
+        public bool Concerns(ProjectedEvent projected) => s_types.Contains(projected.Body.GetType());
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
+    }
+
+    [Reaction("half_listing")]
+    private sealed class HalfListing : IReaction
+    {
+        private readonly Type[] _types = [typeof(OldScored)];
+
+        public bool Concerns(ProjectedEvent projected) => _types.Any(type => type.IsInstanceOfType(projected.Body));
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
+            context.Event is Scored ? default : throw new InvalidCastException();
+    }
+
+    [Reaction("listing_both")]
+    private sealed class ListingBoth : IReaction
+    {
+        private static readonly HashSet<Type> s_types = [typeof(OldScored), typeof(Scored)];
+
+        public bool Concerns(ProjectedEvent projected) => s_types.Contains(projected.Body.GetType());
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
     }
 
     private abstract class Counting : IDocumentProjection<Score>

@@ -99,6 +99,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     {
         var partitions = new RemotePartitions(models, () => book, options, network.AskAsync, closing, scheduler, time);
         closing.Token.Register(network.Close);
+        if (models.Now.Shapes is { Guards.IsFollowing: false } shapes)
+            shapes.Guards.Follow(shapes, token => EventShapesRpc.SendAsync(partitions, token), time, since: DateTimeOffset.MinValue);
         return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs, waits: waits);
     }
 

@@ -60,6 +60,9 @@ internal sealed class BookNode(
         ? NodeStatus.Of(this, models.Now)
         : new NodeStatus();
 
+    /// <summary>What each member of a spread book has reported last, or null for one that has not. Empty in any other book.</summary>
+    public IReadOnlyList<NodeStatus?> Members { get; set; } = [];
+
     /// <summary>Whether this process has a valid lease of a book with one owner.</summary>
     public bool OwnsBook => Ownership is ElectedOwnership { IsValid: true };
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Scheduling;
@@ -20,6 +21,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
     private volatile IReadOnlyList<TModule> _modules = [];
     private AsyncLock? _changing;
     private Book? _book;
+    private bool _isAlone;
 
     /// <summary>The modules in use, in the order in which they were added.</summary>
     public IReadOnlyList<TModule> Modules => _modules;
@@ -46,6 +48,9 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
         from module in _modules.OrderBy(module => module.Name, StringComparer.Ordinal)
         from command in module.Quarantined
         select KeyValuePair.Create($"command {command.Key} of plugin {module.Name}", command.Value);
+
+    /// <summary>A process that is alone starts with all its modules, so a reaction that it lacks is gone.</summary>
+    DeclaredConsumers IBookExtension.FirstConsumers => BookModule.ConsumersOf(_modules, []) with { IsGivenUp = _ => _isAlone };
 
     /// <summary>The module host of a book; null if it has none.</summary>
     public static ModuleHost<TModule>? Of(Book book) => book.Extension as ModuleHost<TModule>;
@@ -124,6 +129,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "A builder with AddPlugins can open only one book. Create a new builder for each book.");
         (Services, Logging) = (services, logging);
+        _isAlone = isAlone;
         var first = LoadFirst(isAlone);
         Validate(first);
         var model = _composer.Compose(first);

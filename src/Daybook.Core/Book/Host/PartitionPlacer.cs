@@ -78,6 +78,7 @@ internal abstract class PartitionPlacer<TNode>
         _book.Serving.FailedWork.HasPeers = members.Length > 1;
         var own = Own;
         self.Heard(own);
+        _book.Members = Array.ConvertAll(members, each => each.Status);
         var view = new MemberView<TNode>(members, own);
         var places = Publish(view);
         var mismatch = view.Serving.Contains(self) ? null : view.FindMismatch();

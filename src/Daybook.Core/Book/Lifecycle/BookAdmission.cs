@@ -33,6 +33,8 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     /// <summary>Receives what the checks find.</summary>
     public ILogger Logger { get; init; } = plan.Logger;
 
+    private DeclaredConsumers OwnConsumers => new(plan.ReadModels.Classes, plan.ReadModels.Reactions);
+
     private bool SendsCommands => plan.Seams.Network is not null;
 
     /// <summary>Whether the model gets its plugins from the book. The <see cref="BookAgreement"/> then completes a migration.</summary>
@@ -129,7 +131,8 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
     {
         EarlierKeys = shapes.EarlierKeys,
         EarlierShapes = shapes.Earlier,
-        Consumers = OfPlugins ?? new(plan.ReadModels.Classes, plan.ReadModels.Reactions) { IsGivenUp = _ => !plan.Models.MayChange },
+        Consumers = (OfPlugins ?? plan.Extension?.FirstConsumers)?.With(OwnConsumers) ?? OwnConsumers,
+        Now = _began,
         MayBePartial = plan.Models.MayChange,
     };
 
@@ -154,7 +157,10 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         TimerTwins.LinkRecorded(model, shapes.EarlierKeys.Concat(twins), Logger);
         FoldChanges.Report(model, shapes.Earlier, Logger);
         foreach (var aggregate in model.Aggregates)
-            aggregate.WhyKeysAreOutdated = shapes.WhyKeysAreOutdated(aggregate.Category);
+        {
+            aggregate.WhyKeysAreOutdated = shapes.WhyKeysAreOutdated(aggregate.Category)
+                ?? model.Shapes.Holds.Categories.GetValueOrDefault(aggregate.Category);
+        }
         if (SendsCommands || !storage.Ledgers.ListsLocally)
             model.Shapes.Guards.Follow(model.Shapes, new FollowedShapes(book.Coordinator, plan.Scheduler).ReadAsync, plan.Time, _began);
     }

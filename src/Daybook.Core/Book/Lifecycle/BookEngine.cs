@@ -37,6 +37,7 @@ internal sealed class BookEngine
         Ids = new IdChecks(plan, Storage);
         Progress = Parts.Own(new BookProgress(Storage, plan.Jobs, plan.Logger)
         {
+            Holds = () => plan.Models.Now.Shapes.Holds,
             Import = Upgrade.ReactionStartingAsync,
             Recovery = plan.Features.Services.Find<ICutRecovery>,
         });

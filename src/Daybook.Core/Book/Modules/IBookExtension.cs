@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Microsoft.Extensions.Logging;
@@ -9,6 +10,9 @@ internal interface IBookExtension : IAsyncDisposable
 {
     /// <summary>The commands that it refuses since their handlers kept failing, each with the last failure.</summary>
     IEnumerable<KeyValuePair<string, string>> Quarantined { get; }
+
+    /// <summary>The consumers of the modules that it has when the store opens.</summary>
+    DeclaredConsumers FirstConsumers { get; }
 
     /// <summary>Makes the model that the book begins with.</summary>
     /// <param name="services">The host's container; null when there is none.</param>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
@@ -41,6 +42,9 @@ internal sealed record NodeStatus
     /// <summary>The categories that the book had recorded when the node opened it, and that the node neither has nor retires.</summary>
     public IReadOnlyList<string>? Missing { get; init; }
 
+    /// <summary>Identifies its unique properties; null in Daybook 0.6.0.</summary>
+    public IReadOnlyList<string>? Unique { get; init; }
+
     /// <summary>The bits of its claims; null until it has probed its store.</summary>
     public byte[]? Claimed { get; init; }
 
@@ -67,6 +71,7 @@ internal sealed record NodeStatus
             Impairment = serving.Impairment, Categories = categories, Claimed = node.Claims.Bits.ToArray(),
             Missing = [.. known.Categories.Keys.Except(categories).Except(known.Retired)], Sink = serving.Sink.Location,
             SinkMark = serving.Sink.Mark,
+            Unique = [.. model.Aggregates.SelectMany(each => each.Unique?.Rules ?? []).Select(rule => rule.Naming).OfType<string>()],
         };
     }
 
@@ -78,6 +83,8 @@ internal sealed record NodeStatus
 
     /// <summary>Whether it owns a partition or waits for it.</summary>
     public bool Wants(PartitionId partition) => Claimed is { } bits && new Claims(bits)[partition.Value] != Claim.None;
+
+    public bool Owns(PartitionId partition) => Claimed is { } bits && new Claims(bits)[partition.Value] == Claim.Owning;
 
     public bool HasBookOf(NodeStatus other) =>
         Book == other.Book && (Location is null || other.Location is null || Location == other.Location);

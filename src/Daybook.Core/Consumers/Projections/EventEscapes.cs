@@ -19,6 +19,11 @@ internal sealed class EventEscapes(Type? reader, Func<Assembly, bool> isApplicat
     public bool AreIn(IReadOnlyList<MethodInfo> calls) =>
         calls.Any(call => IsReflective(call) || HandsOver(call)) || (calls.Any(ReadsType) && calls.Any(Compares));
 
+    /// <summary>Whether a method compares the type of an object with other types.</summary>
+    public bool ComparesTypes(IReadOnlyList<MethodInfo> calls) =>
+        calls.Any(call => call.Name == nameof(Type.IsInstanceOfType))
+        || (calls.Any(call => call.Name == nameof(GetType) && call.DeclaringType == typeof(object)) && calls.Any(Compares));
+
     private static bool IsReflective(MethodInfo call) => call.Name is nameof(Delegate.DynamicInvoke) or nameof(Type.InvokeMember)
         || (call.Name == nameof(MethodBase.Invoke)
             && (call.DeclaringType == typeof(MethodBase) || call.DeclaringType == typeof(MethodInvoker)));

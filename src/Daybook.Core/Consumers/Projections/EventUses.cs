@@ -11,6 +11,10 @@ internal sealed record EventUses(IReadOnlySet<string> Names, IReadOnlySet<Type> 
     /// <summary>False if it may handle further types, in code that could not be read.</summary>
     public bool IsComplete { get; init; } = true;
 
+    /// <summary>Those of the <see cref="Tested"/> types that it names with <c>typeof</c>, as in a set of the types that it handles.
+    /// </summary>
+    public IReadOnlySet<Type> Listed { get; init; } = new HashSet<Type>();
+
     /// <summary>The uses of code that has a handler for each of some types.</summary>
     public static EventUses Of(IReadOnlySet<Type> handled) => new(new HashSet<string>(), handled, handled);
 

@@ -24,11 +24,13 @@ internal sealed class MentionedEvents(Type? reader)
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
     private readonly HashSet<Type> _mentioned = [];
     private readonly HashSet<Type> _tested = [];
+    private readonly HashSet<Type> _listed = [];
     private readonly VisitedMembers _seen = new(steps: 50_000);
     private readonly Queue<(MethodBase Method, int Depth)> _open = [];
     private readonly Dictionary<Assembly, Type[]> _types = [];
     private bool _isComplete = true;
     private bool _isOneMethod;
+    private bool _comparesTypes;
 
     public static EventUses UsesOf(MethodInfo reader) => new MentionedEvents(reader.DeclaringType) { _isOneMethod = true }.Find([reader]);
 
@@ -60,7 +62,9 @@ internal sealed class MentionedEvents(Type? reader)
                 _isComplete = false; // it needs an assembly that is not there, or was made at run time and shows no code
             }
         }
-        return new(_names, _mentioned, _tested) { IsComplete = _isComplete && !_seen.IsExceeded };
+        var listed = _comparesTypes ? _listed : [];
+        _tested.UnionWith(listed);
+        return new(_names, _mentioned, _tested) { IsComplete = _isComplete && !_seen.IsExceeded, Listed = listed };
     }
 
     private void Read(MethodBase method, int depth)
@@ -73,6 +77,9 @@ internal sealed class MentionedEvents(Type? reader)
         _names.UnionWith(CodeReader.TextsOf(method).Where(EngineEvents.Has));
         var members = CodeReader.MembersOf(method, withTypes: true).ToList();
         var escapes = new EventEscapes(_isOneMethod ? null : reader, assembly => TypesOf(assembly).Length > 0);
+        _comparesTypes |= escapes.ComparesTypes([.. members.OfType<MethodInfo>()]);
+        _listed.UnionWith(CodeReader.Read(method).Where(each => each.Code == ILOpCode.Ldtoken)
+            .Select(each => CodeReader.Resolve(method, each)).OfType<Type>());
         _isComplete &= !escapes.AreIn([.. members.OfType<MethodInfo>()])
             && (depth < Depth || members.SelectMany(ReachedBy).All(_seen.Contains));
         foreach (var member in members)
@@ -116,6 +123,8 @@ internal sealed class MentionedEvents(Type? reader)
             OverridesOf(called).Append(called),
         MethodBase called => [called],
         FieldInfo { IsStatic: true, DeclaringType.TypeInitializer: { } initializer } => [initializer],
+        FieldInfo { IsStatic: false } field when field.FieldType.GetElementType() == typeof(Type)
+            || field.FieldType.GenericTypeArguments.Contains(typeof(Type)) => field.DeclaringType!.GetConstructors(Declared),
         _ => [],
     };
 

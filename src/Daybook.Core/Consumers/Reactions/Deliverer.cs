@@ -38,6 +38,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
     public async ValueTask DeliverAsync(ProjectedEvent projected, bool hasWaited)
     {
         var (recorded, delivery) = (projected.Recorded, new Delivery());
+        delivery.IsNew = recorded.Position.Offset >= run.Feed.TakenOverAt;
         if (_attempts is not null)
             await _attempts.BeginAsync(recorded, delivery).ConfigureAwait(false);
         if (delivery.Crashes >= MostCrashes || (delivery.Crashes >= FewestCrashes && IsAtLimit(delivery)))

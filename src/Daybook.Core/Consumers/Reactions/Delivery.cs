@@ -4,6 +4,9 @@ namespace Daybook.Reactions;
 /// restarts.</summary>
 internal sealed class Delivery
 {
+    /// <summary>Whether the present owner has written the event, so that no other process has delivered it.</summary>
+    public bool IsNew { get; set; }
+
     /// <summary>How often the reaction has been called, including the call in flight.</summary>
     public int Attempts { get; set; }
 

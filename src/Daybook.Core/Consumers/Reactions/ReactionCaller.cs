@@ -16,6 +16,9 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     /// <summary>The reaction's name, without its prefix.</summary>
     public string Name => name;
 
+    /// <summary>Returns the steps that other releases may have sent in place of its own.</summary>
+    public Func<IEnumerable<LostStep>> LostSteps { get; init; } = static () => [];
+
     public void Bind(IReactingBook book) => _book.TrySetResult(book);
 
     public Task<IReactingBook> BookAsync(CancellationToken cancellationToken) => _book.Task.WaitAsync(cancellationToken);
@@ -48,6 +51,12 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
             return;
         cancellationToken.ThrowIfCancellationRequested();
         var context = ContextOf(projected, delivery, book);
+        foreach (var step in delivery.IsNew ? [] : LostSteps())
+        {
+            var id = context.Id.ToCommandId(step.Name);
+            if (await context.Book.OutcomeOfAsync(id, cancellationToken: cancellationToken).ConfigureAwait(false) is not null)
+                throw new DaybookException(ErrorCode.HandlerFailed, step.Error);
+        }
         await BookTelemetry.React(name, projected.Recorded, delivery.Attempts, cancellationToken)
             .RunAsync(_ => AttemptAsync(projected, delivery, context, book, cancellationToken)).ConfigureAwait(false);
     }

@@ -21,7 +21,10 @@ internal sealed class RegisteredReaction : SideEffect
     {
         (_policy, _concurrency, _scheduler) = (reaction.Retry, reaction.Concurrency, scheduler);
         ReactionSettings.Check(id, _policy, _concurrency);
-        _caller = new ReactionCaller(Name, reaction, time, scheduler, () => Logger);
+        _caller = new ReactionCaller(Name, reaction, time, scheduler, () => Logger)
+        {
+            LostSteps = () => InBook?.Holds().Steps.Where(step => step.Reaction == Name) ?? [],
+        };
     }
 
     public override ConsumerKind Kind => ConsumerKind.Reaction;

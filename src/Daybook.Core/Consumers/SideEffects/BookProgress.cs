@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
 using Daybook.Projections;
@@ -31,6 +32,9 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
 
     /// <summary>Finds the feature that gets its consumers past a truncation, if there is one.</summary>
     public required Func<ICutRecovery?> Recovery { get; init; }
+
+    /// <summary>Returns what the present model must not do after a rollback.</summary>
+    public Func<NameHolds> Holds { get; init; } = static () => new();
 
     /// <summary>Whether they may run at all.</summary>
     public SideEffectSwitch Switch { get; } = new(storage, jobs, logger);

@@ -129,6 +129,7 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
         {
             await stored.CheckAsync(checkpoint, stop).ConfigureAwait(false);
             checkpoint = _run.Context.Book?.Recovery()?.Pass(Feed, _run.Effect.Id, checkpoint) ?? checkpoint;
+            checkpoint = await Substitutes.PassAsync(_run, checkpoint, stop).ConfigureAwait(false);
             _run.Progress.Begin(checkpoint, await stored.SkippedAsync(stop).ConfigureAwait(false));
             _hasBegun = true;
         }

@@ -42,6 +42,38 @@ internal sealed class BoundedSearch(StoredBook storage)
         }
     }
 
+    /// <summary>Finds an offset shortly before the first event that was written at or after a time.</summary>
+    /// <returns>Null if the journal has no earlier event.</returns>
+    public async ValueTask<JournalOffset?> FindEarlierAsync(StoredJournal journal, DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        var low = journal.Start;
+        if (!await IsEarlierAsync(low).ConfigureAwait(false))
+            return null;
+        var high = await JournalEnds.ConfirmedAsync(storage, journal.Partition, cancellationToken).ConfigureAwait(false);
+        while (high.Value - low.Value > RecordsAtOnce)
+        {
+            var middle = new JournalOffset((low.Value + high.Value) / 2);
+            if (await IsEarlierAsync(middle).ConfigureAwait(false))
+                low = middle;
+            else
+                high = middle;
+        }
+        return low;
+
+        async ValueTask<bool> IsEarlierAsync(JournalOffset offset)
+        {
+            var isEarlier = false;
+            await VisitAsync(journal, offset, null, Stop, cancellationToken).ConfigureAwait(false);
+            return isEarlier;
+
+            bool Stop(RecordedEvent first)
+            {
+                isEarlier = first.Metadata.Time < time;
+                return false;
+            }
+        }
+    }
+
     /// <summary>Visits the committed events of one journal.</summary>
     /// <param name="journal">The journal.</param>
     /// <param name="from">Where to begin, unless the journal starts later.</param>

@@ -11,8 +11,11 @@ internal static class FoldCode
 {
     private const BindingFlags Public = BindingFlags.Public | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
+    /// <param name="aggregate">The state.</param>
+    /// <param name="events">How the book reads events.</param>
+    /// <param name="isLeftOut">Selects the types of events whose methods are not described; null for none.</param>
     /// <returns>Empty for a state of Daybook itself, whose fold never changes.</returns>
-    public static FoldText Of(AggregateModel aggregate, RegisteredEvents events)
+    public static FoldText Of(AggregateModel aggregate, RegisteredEvents events, Func<Type, bool>? isLeftOut = null)
     {
         if (CodeOrigin.IsDaybook(aggregate.StateType.Assembly))
             return FoldText.None;
@@ -23,8 +26,14 @@ internal static class FoldCode
                       select method;
         var forms = new FoldForms(aggregate.StateType);
         var deletions = aggregate.Conventions.Deletions is null ? [] : DeletionRules.MethodsOf(aggregate.StateType);
-        return Of(methods.Union(forms.Creates).Union(forms.Applies).Union(deletions), events, aggregate.StateType,
-            forms.Empty ?? aggregate.Conventions.Fallback);
+        MethodBase[] all = [.. methods.Union(forms.Creates).Union(forms.Applies).Union(deletions).Where(IsKept)];
+        var code = Of(all, events, aggregate.StateType, forms.Empty ?? aggregate.Conventions.Fallback);
+        return FoldSurroundings.UsesReflection(code) || FoldSurroundings.UsesDynamic(code)
+            ? code with { LateBound = LateBoundCode.Describe(all, [aggregate.StateType, .. events.Types.Values], IsKept) }
+            : code;
+
+        bool IsKept(MethodBase method) =>
+            isLeftOut is null || !method.GetParameters().Any(parameter => isLeftOut(parameter.ParameterType));
     }
 
     /// <summary>A text that is never the same twice if the code uses a value that cannot be compared.</summary>

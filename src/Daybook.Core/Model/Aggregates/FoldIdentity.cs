@@ -38,6 +38,9 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
     /// <summary>Whether it uses a comparer, which 0.5.0 dropped from a state after each event. A plain class failed instead.</summary>
     public bool MayHaveLostComparer { get; private init; }
 
+    /// <summary>See <see cref="FoldText.LateBound"/>. Null too if the application has declared that only the id matters.</summary>
+    public string? LateBound { get; private init; }
+
     /// <summary>The ids that earlier releases, which compare less, accept for the same code.</summary>
     private uint[] Former { get; init; } = [];
 
@@ -50,13 +53,14 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
     private bool IsSelfContained { get; init; }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an attribute of the state is not valid.</exception>
-    public static FoldIdentity Of(AggregateModel aggregate, RegisteredEvents events, Action<string> warn, out FoldText code)
+    public static FoldIdentity Of(
+        AggregateModel aggregate, RegisteredEvents events, Action<string> warn, out FoldText code, Func<Type, bool>? isLeftOut = null)
     {
         var state = aggregate.StateType;
         var version = state.GetCustomAttribute<AggregateAttribute>()?.Version ?? 1;
         if (version < 1)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The Version of the state '{state}' is {version}; it starts at 1.");
-        code = TypeReflection.IsSupported ? FoldCode.Of(aggregate, events) : FoldText.None;
+        code = TypeReflection.IsSupported ? FoldCode.Of(aggregate, events, isLeftOut) : FoldText.None;
         var text = code.Text;
         var mayHaveLostComparer = aggregate is { Form: CopiedStateForm { IsStored: true }, IsPlainClass: false }
             && Array.Exists(s_comparers, name => text.Contains(name, StringComparison.Ordinal));
@@ -73,6 +77,7 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
                 MayHaveLostComparer = mayHaveLostComparer,
                 Former = [former, .. EqualTo(former, state), withoutRules, .. EqualTo(withoutRules, state)],
                 IsSelfContained = ChangesOf(state).Contains((id, id)),
+                LateBound = ChangesOf(state).Contains((id, id)) ? null : code.LateBound,
             };
         }
         warn($"The fold of '{state}' uses {string.Join(" and ", code.Uncomparable)}, which cannot be compared between starts. So each " +
@@ -83,6 +88,7 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
             IsVersioned = version > 1,
             MayHaveLostComparer = mayHaveLostComparer,
             Unverified = id,
+            LateBound = code.LateBound,
         };
     }
 

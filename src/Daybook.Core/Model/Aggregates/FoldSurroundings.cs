@@ -31,14 +31,15 @@ internal sealed class FoldSurroundings(EventCodec codec)
     public static bool UsesReflection(FoldText code) =>
         Array.Exists(s_reflection, call => code.Text.Contains(call, StringComparison.Ordinal));
 
+    public static bool UsesDynamic(FoldText code) => code.Text.Contains("Microsoft.CSharp.RuntimeBinder.", StringComparison.Ordinal);
+
     /// <returns>An empty text if the id of the fold says it all.</returns>
     public (string Text, bool IsOfBuild) Of(AggregateModel aggregate, FoldText code)
     {
         if (CodeOrigin.IsDaybook(aggregate.StateType.Assembly))
             return ("", false);
         var serializer = _serializer ??= TypeReflection.IsSupported ? Describe(codec.Serializer) : FoldText.None;
-        var usesDynamic = code.Text.Contains("Microsoft.CSharp.RuntimeBinder.", StringComparison.Ordinal);
-        if (code.Text.Length > 0 && !UsesReflection(code) && !usesDynamic && serializer.Uncomparable.Length == 0)
+        if (code.Text.Length > 0 && !UsesReflection(code) && !UsesDynamic(code) && serializer.Uncomparable.Length == 0)
             return (serializer.Text, false);
         var types = aggregate.Parameters.Append(aggregate.StateType).Append(codec.Serializer.GetType())
             .Concat(codec.Registered.Upcasts.Select(upcast => upcast.Code.Target?.GetType() ?? upcast.From));

@@ -34,8 +34,11 @@ internal sealed class ConstantArguments
     /// <summary>The kinds of calls that were found.</summary>
     public IEnumerable<string> Uses => _uses.Select(use => use.Name);
 
+    /// <summary>The types that the code creates, or names with <c>typeof</c>.</summary>
+    public HashSet<Type> Types { get; } = [];
+
     /// <summary>Whether some argument may be something other than a literal.</summary>
-    public bool HasComputed => _uses.SelectMany(OriginsOf).Any(origin => origin is not string && !_origins.ContainsKey(origin));
+    public bool HasComputed => _uses.Any(IsComputed);
 
     /// <param name="roots">The methods to read, together with those of the application that they call.</param>
     /// <param name="useOf">For a call that matters, names its kind and its parameter.</param>
@@ -60,6 +63,12 @@ internal sealed class ConstantArguments
     /// <summary>The literals that reach one kind of call.</summary>
     public IEnumerable<string> Of(string use) => OriginsOf(new Use(use)).OfType<string>();
 
+    /// <summary>Whether a literal reaches a call, or may do so in a way that cannot be followed.</summary>
+    /// <param name="literal">The literal.</param>
+    /// <param name="use">The kind of call; null for any.</param>
+    public bool MayPass(string literal, string? use = null) => Literals.Contains(literal)
+        && _uses.Any(each => (use is null || each.Name == use) && (IsComputed(each) || OriginsOf(each).Contains(literal)));
+
     private static int IndexOf(Instruction each, string code) => code[^1] is >= '0' and <= '3' ? code[^1] - '0' : each.Operand;
 
     private static List<object[]> Merge(List<object[]> one, List<object[]> other) =>
@@ -73,6 +82,8 @@ internal sealed class ConstantArguments
         stack.RemoveRange(stack.Count - held, held);
         return taken;
     }
+
+    private bool IsComputed(Use use) => OriginsOf(use).Any(origin => origin is not string && !_origins.ContainsKey(origin));
 
     private HashSet<object> OriginsOf(Use use)
     {
@@ -147,6 +158,8 @@ internal sealed class ConstantArguments
             Literals.Add(literal);
             value = [literal];
         }
+        if (each.Code is ILOpCode.Ldtoken or ILOpCode.Initobj && CodeReader.Resolve(method, each) is Type named)
+            Types.Add(named);
         if (each.Code is ILOpCode.Ldftn or ILOpCode.Ldvirtftn)
             Follow((MethodBase)CodeReader.Resolve(method, each));
         stack.AddRange(Enumerable.Repeat(value, pushes));
@@ -173,6 +186,8 @@ internal sealed class ConstantArguments
         var parameters = called.GetParameters();
         var arguments = Pop(stack, parameters.Length);
         Pop(stack, called.IsStatic || creates ? 0 : 1);
+        if (called is ConstructorInfo { DeclaringType: { } created })
+            Types.Add(created);
         if (_useOf(called) is var (name, parameter))
         {
             _uses.Add(new(name));

@@ -59,6 +59,9 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>Whether one of its aggregates has <see cref="AggregateModel.Twins"/>; set when the model is built.</summary>
     public bool TakesTwin { get; set; }
 
+    /// <summary>The timers that make it fail for an aggregate in which they are pending. Set before the book serves the model.</summary>
+    public LostTimer[] LostTimers { get; set; } = [];
+
     /// <summary>What its handler returns beside the events (<see cref="Decision{TResult}"/>); null for nothing.</summary>
     public ResultForm? Result { get; init; }
 

@@ -20,8 +20,7 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
             Add(StoredKind.Event, name, type);
         foreach (var aggregate in aggregates)
         {
-            if (Add(StoredKind.State, aggregate.Category, aggregate.StateType, aggregate.RecordedFingerprint,
-                own: aggregate.Form.Serializer) is { } shape)
+            if (Add(StoredKind.State, aggregate.Category, aggregate.StateType, aggregate, own: aggregate.Form.Serializer) is { } shape)
                 aggregate.Form.Shapes = (shape, known);
         }
         foreach (var results in commands.Select(command => command.Result).OfType<ResultForm>().GroupBy(result => result.Type))
@@ -60,7 +59,7 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
     private static bool IsOfDaybook(Type type) => type.Assembly == typeof(Decision).Assembly || type.Assembly == typeof(BookModel).Assembly;
 
     /// <returns>Null if the stored form is not known to follow the shape.</returns>
-    private TypeShape? Add(StoredKind kind, string name, Type type, long? fingerprint = null, bool hasNamesake = false,
+    private TypeShape? Add(StoredKind kind, string name, Type type, AggregateModel? state = null, bool hasNamesake = false,
         IEventSerializer? own = null, bool isOnlySent = false)
     {
         var json = (own ?? serializer) as JsonEventSerializer;
@@ -71,7 +70,8 @@ internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes kno
         _types.Add(new TypeShape(kind, name, type, options)
         {
             IsOfCustomSerializer = json is null,
-            Fingerprint = fingerprint,
+            Fingerprint = state?.RecordedFingerprint,
+            Fold = state?.BuiltFold,
             HasNamesake = hasNamesake,
             IsOnlySent = isOnlySent,
             FillsMissing = kind == StoredKind.Event && upcasts.GetValueOrDefault(type) == type,

@@ -71,6 +71,8 @@ internal sealed class DecisionPlan
         Clear();
         _folder.Begin(request, time);
         decision?.CopyTo(_emissions);
+        if (decision is not null && _pending is not null && request.Binding is { LostTimers: [_, ..] })
+            LostTimerCheck.Run(_pending, request, targets[..request.Named], states);
         var mayShareTimers = MayShareTimers(request);
         if (lookup is null && targets.Length == 1 && !mayShareTimers && targets[0].Model.Router?.Concerns(_emissions) != true)
             MakeOne(targets[0], states[0], request.Binding);

@@ -190,6 +190,7 @@ internal sealed class PartitionServer(
         RpcKind.InDoubt => InDoubtQuery.Read(ref decoder),
         RpcKind.Naming => NamingRpc.Read(ref decoder),
         RpcKind.Introduction => IntroductionRpc.Read(ref decoder),
+        RpcKind.EventShapes => new EventShapesRpc(new PartitionId(decoder.ReadCount())),
         RpcKind.SnapshotState => SnapshotStateRpc.Read(ref decoder, model),
         RpcKind.History => HistoryRpc.Read(ref decoder),
         RpcKind.IdSurvey => IdSurveyRpc.Read(ref decoder, isClaiming: false),

@@ -32,6 +32,9 @@ internal sealed record CheckedBook(
     /// <summary>Whether this process belongs to a spread book, and other processes have all partitions at the moment.</summary>
     public Func<bool> IsServedByOthers { get; init; } = static () => false;
 
+    /// <summary>Returns the members of a spread book, with null for one that has not reported yet. None in any other book.</summary>
+    public Func<IReadOnlyList<CheckedMember?>> Members { get; init; } = static () => [];
+
     /// <summary>Receives the progress of long checks.</summary>
     public required ILogger Logger { get; init; }
 
@@ -75,3 +78,9 @@ internal sealed record CheckedBook(
         public void Report(long value) => Job.Heartbeat();
     }
 }
+
+/// <summary>What a member of a spread book has reported last.</summary>
+/// <param name="Categories">The categories for which it has a state.</param>
+/// <param name="Unique">Identifies its unique properties; null if it does not report them.</param>
+/// <param name="Owns">Whether it owns a partition.</param>
+internal sealed record CheckedMember(IReadOnlyList<string> Categories, IReadOnlyList<string>? Unique, Func<PartitionId, bool> Owns);

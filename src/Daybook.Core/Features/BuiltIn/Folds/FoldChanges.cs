@@ -30,12 +30,8 @@ internal static partial class FoldChanges
     {
         if (aggregate.Dependency is not null || !aggregate.Form.IsStored)
             return null;
-        var records = earlier.Where(shape => shape is { Kind: StoredKind.State, Fingerprint: not null } && shape.Name == aggregate.Category)
-            .ToList();
-        return records.Exists(shape => shape.Fingerprint == aggregate.RecordedFingerprint
-            || (aggregate.FoldOf(shape.Fingerprint!.Value) is { } fold && aggregate.BuiltFold.Matches(fold)))
-            ? null
-            : records.LastOrDefault();
+        var records = RecordsOf(aggregate, earlier);
+        return records.Exists(shape => HasFold(aggregate, shape)) ? null : records.LastOrDefault();
     }
 
     /// <summary>The refusal of a changed fold, for a book in which some of its aggregates have lost events.</summary>
@@ -43,11 +39,12 @@ internal static partial class FoldChanges
     public static string? RefusalOf(AggregateModel aggregate, ModelShapes shapes, IReadOnlyList<RecordedShape> earlier)
     {
         // A state that is overwritten does not depend on its earlier events.
-        if (Replaced(aggregate, earlier) is not { Fingerprint: { } last } || aggregate.IsOverwritten
-            || CodeOrigin.IsDaybook(aggregate.StateType.Assembly))
+        if ((Replaced(aggregate, earlier) ?? ReplacedLateBound(aggregate, earlier)) is not { Fingerprint: { } last } replaced
+            || aggregate.IsOverwritten || CodeOrigin.IsDaybook(aggregate.StateType.Assembly)
+            || OnlyAddsEvents(aggregate, replaced, earlier))
             return null;
-        var former = aggregate.FoldOf(last);
-        var id = TypeShape.IdOf(FormattableString.Invariant($"fold {aggregate.RecordedFingerprint}"));
+        var former = last == aggregate.RecordedFingerprint ? null : aggregate.FoldOf(last);
+        var id = TypeShape.IdOf(FormattableString.Invariant($"fold {aggregate.RecordedFingerprint}{aggregate.BuiltFold.LateBound}"));
         var acceptsNewShape = aggregate.Form.Shapes is var (own, _) && shapes.Known.IsAccepted(own)
             && !earlier.Any(shape => KnownShapes.Describes(shape, own) && shape.Id == own.Id);
         if (acceptsNewShape || shapes.Known.IsAccepted(aggregate.Category, id))
@@ -56,6 +53,36 @@ internal static partial class FoldChanges
             : $"If both folds give the same states, mark the type with {aggregate.Fold.DeclarationFor(former.Value)}. ";
         return $"Such an aggregate would keep the state that the old code has made. {harmless}If the new code may apply only to its " +
             $"later events, call AcceptShape(\"{aggregate.Category}\", \"{id}\") on the builder.";
+    }
+
+    private static List<RecordedShape> RecordsOf(AggregateModel aggregate, IReadOnlyList<RecordedShape> earlier) =>
+        [.. earlier.Where(shape => shape is { Kind: StoredKind.State, Fingerprint: not null } && shape.Name == aggregate.Category)];
+
+    private static bool HasFold(AggregateModel aggregate, RecordedShape shape) => shape.Fingerprint == aggregate.RecordedFingerprint
+        || (aggregate.FoldOf(shape.Fingerprint!.Value) is { } fold && aggregate.BuiltFold.Matches(fold));
+
+    /// <summary>The last record with the same fold, if no release has had the code that the fold now calls by name.</summary>
+    private static RecordedShape? ReplacedLateBound(AggregateModel aggregate, IReadOnlyList<RecordedShape> earlier)
+    {
+        if (aggregate is not { Dependency: null, Form.IsStored: true, BuiltFold.LateBound: { } code })
+            return null;
+        var records = RecordsOf(aggregate, earlier).FindAll(shape => shape.LateBound is not null && HasFold(aggregate, shape));
+        return records.Exists(shape => shape.LateBound == code) ? null : records.LastOrDefault();
+    }
+
+    /// <summary>Whether the fold is a recorded one, apart from event types that are new to the book and that no upcast makes.</summary>
+    private static bool OnlyAddsEvents(AggregateModel aggregate, RecordedShape replaced, IReadOnlyList<RecordedShape> earlier)
+    {
+        var events = aggregate.Codec.Registered;
+        var stored = earlier.Where(shape => shape.Kind == StoredKind.Event).Select(shape => shape.Name).ToHashSet();
+        var byAge = events.Types.ToLookup(each => stored.Contains(each.Key) || CodeOrigin.IsDaybook(each.Value.Assembly)
+            || events.Upcasts.Any(upcast => upcast.To.IsAssignableFrom(each.Value)));
+        var fold = FoldIdentity.Of(aggregate, events with { Types = byAge[true].ToDictionary() }, static _ => { }, out _, IsNew);
+        return (replaced.Fold ?? aggregate.FoldOf(replaced.Fingerprint!.Value)) is { } former
+            && (fold.Recorded == former || fold.Matches(former)) && (replaced.LateBound is null || replaced.LateBound == fold.LateBound);
+
+        bool IsNew(Type parameter) => byAge[false].Any(each => parameter.IsAssignableFrom(each.Value))
+            && !byAge[true].Any(each => parameter.IsAssignableFrom(each.Value));
     }
 
     [LoggerMessage(1270, LogLevel.Information, "The fold of {State} has changed, so each aggregate is rebuilt from its events when it " +

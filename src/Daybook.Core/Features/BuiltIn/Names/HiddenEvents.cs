@@ -40,5 +40,8 @@ internal sealed class HiddenEvents(RegisteredEvents events, KnownShapes? known)
     private (Type Old, Type New)? MissedBySelector(Type consumer) =>
         new[] { nameof(IReaction.Concerns), nameof(IDocumentProjection<>.KeysOf) }
             .Select(name => consumer.GetMethod(name, [typeof(ProjectedEvent)])).OfType<MethodInfo>().Select(MentionedEvents.UsesOf)
-            .Where(uses => uses.IsComplete).Select(uses => uses.FindMissed(events)).FirstOrDefault(found => found is not null);
+            .Select(uses => uses.FindMissed(events) is { } found && (uses.IsComplete || uses.Listed.Contains(found.Old))
+                ? found
+                : ((Type, Type)?)null)
+            .FirstOrDefault(found => found is not null);
 }

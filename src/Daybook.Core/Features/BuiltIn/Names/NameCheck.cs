@@ -40,6 +40,12 @@ internal sealed partial class NameCheck(StoredBook storage, BookModel model, Sto
     /// <summary>Whether more handlers and consumers may come with plugins that are not loaded yet.</summary>
     public bool MayBePartial { get; init; }
 
+    /// <summary>When the admission began.</summary>
+    public required DateTimeOffset Now { get; init; }
+
+    /// <summary>What the release must not do, because it has returned to earlier names.</summary>
+    public NameHolds Holds { get; } = new();
+
     public DeclaredNames Recorded { get; private set; } = null!;
 
     /// <summary>Compares, and writes nothing.</summary>
@@ -50,8 +56,11 @@ internal sealed partial class NameCheck(StoredBook storage, BookModel model, Sto
         _admitted = [.. Recorded.Admitted];
         _refusals.AddRange(new HiddenEvents(model.Codec.Registered, model.Shapes.Known).From(Consumers.Classes));
         await new NewMarks(this).CheckAsync(cancellationToken).ConfigureAwait(false);
-        await new RenamedTimers(this).CheckAsync(cancellationToken).ConfigureAwait(false);
+        if (TypeReflection.IsSupported && model.Shapes.HasTimers)
+            await RenamedTimers.CheckAsync(this, cancellationToken).ConfigureAwait(false);
         await new RenamedReactions(this).CheckAsync(cancellationToken).ConfigureAwait(false);
+        if (TypeReflection.IsSupported)
+            await new RenamedSteps(this).CheckAsync(cancellationToken).ConfigureAwait(false);
         await new RenamedGrains(this).CheckAsync(cancellationToken).ConfigureAwait(false);
         if (_refusals.Count > 0)
             throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', _refusals));
@@ -65,6 +74,7 @@ internal sealed partial class NameCheck(StoredBook storage, BookModel model, Sto
             await DeclaredNames.WriteAsync(storage, _declared, _groups, cancellationToken).ConfigureAwait(false);
         foreach (var rule in model.Aggregates.SelectMany(aggregate => aggregate.Unique?.Rules ?? []))
             rule.IsBackfilling = _unprotected.Contains(rule);
+        Holds.ApplyTo(model);
         _warnings.ForEach(warning => LogRollback(logger, warning));
     }
 
@@ -94,15 +104,23 @@ internal sealed partial class NameCheck(StoredBook storage, BookModel model, Sto
         return new(id, [.. earlier.Except(names)], [.. names.Except(earlier)], IsRollback: !Declare(id));
     }
 
-    /// <summary>Refuses the release, unless it accepts the change. A rollback is only reported.</summary>
-    public void Refuse(string name, string id, string finding, bool isRollback = false)
+    public bool IsAccepted(string name, string id) => model.Shapes.Known.IsAccepted(name, id);
+
+    /// <summary>Refuses the release, unless it accepts the change.</summary>
+    public void Refuse(string name, string id, string finding)
     {
-        if (model.Shapes.Known.IsAccepted(name, id))
-            return;
-        if (isRollback)
-            _warnings.Add(finding);
-        else
-            _refusals.Add($"{finding} If this is intended, call AcceptShape(\"{name}\", \"{id}\") on the builder.");
+        if (!IsAccepted(name, id))
+            _refusals.Add(WithAcceptance(name, id, finding));
+    }
+
+    /// <summary>Reports a finding of a rollback, which starts all the same.</summary>
+    /// <returns>The error for what it affects; null if the release accepts the change.</returns>
+    public string? Hold(string name, string id, string finding)
+    {
+        if (IsAccepted(name, id))
+            return null;
+        _warnings.Add(WithAcceptance(name, id, finding));
+        return _warnings[^1];
     }
 
     /// <summary>Whether the previous release may still be writing, as in a rolling deploy or when a plugin is replaced.</summary>
@@ -111,7 +129,10 @@ internal sealed partial class NameCheck(StoredBook storage, BookModel model, Sto
             .AnyAsync(async (journal, token) => await storage.HolderOfAsync(journal.Partition, token).ConfigureAwait(false) is not null,
                 cancellationToken).ConfigureAwait(false);
 
-    [LoggerMessage(1219, LogLevel.Warning, "This release has earlier names than the one that it replaces: {Finding}")]
+    private static string WithAcceptance(string name, string id, string finding) =>
+        $"{finding} If this is intended, call AcceptShape(\"{name}\", \"{id}\") on the builder.";
+
+    [LoggerMessage(1219, LogLevel.Warning, "This release has returned to earlier names, and holds back what that affects: {Finding}")]
     private static partial void LogRollback(ILogger logger, string finding);
 }
 
@@ -133,4 +154,15 @@ internal sealed record DeclaredConsumers(
 {
     /// <summary>Whether a reaction that the release lacks is not just waiting for its plugin.</summary>
     public Func<string, bool> IsGivenUp { get; init; } = static _ => true;
+
+    /// <summary>The reactions that belong to the host of plugins itself; empty in a book without plugins.</summary>
+    public IReadOnlyCollection<string> OfHost { get; init; } = [];
+
+    /// <summary>These consumers of plugins, together with those of their host.</summary>
+    public DeclaredConsumers With(DeclaredConsumers host) => this with
+    {
+        Classes = [.. host.Classes, .. Classes],
+        Reactions = host.Reactions.Concat(Reactions).DistinctBy(each => each.Key).ToDictionary(),
+        OfHost = [.. host.Reactions.Keys],
+    };
 }

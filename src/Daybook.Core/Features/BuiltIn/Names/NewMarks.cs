@@ -9,33 +9,63 @@ namespace Daybook.Core.Features;
 /// </summary>
 internal sealed class NewMarks(NameCheck check)
 {
+    private readonly TagGaps _gaps = new(check);
+
     private EventCodec Codec => check.Model.Codec;
 
     public async ValueTask CheckAsync(CancellationToken cancellationToken)
     {
         List<Mark> marks = [.. Tags(), .. Subjects()];
-        if (marks.Count == 0)
+        foreach (var group in marks.GroupBy(mark => mark.Gap?.Since))
+        {
+            var isComplete = await SearchAsync([.. group], group.Key, cancellationToken).ConfigureAwait(false);
+            foreach (var mark in group)
+            {
+                var isInDoubt = mark.IsChange && (mark.Gap is not null || !mark.IsConfirmed);
+                if (mark.Missed is { } first)
+                    Report(mark, $"stored events, such as version {first.Version} of '{first.Stream}',");
+                else if (isInDoubt && !isComplete)
+                    Report(mark, "events that earlier releases may have stored");
+                else if (isInDoubt && mark is { Kind: StoredKind.Tags, Holds: null }
+                    && await check.IsRunningAsync(cancellationToken).ConfigureAwait(false))
+                    Report(mark, "events that the running release may store");
+            }
+        }
+    }
+
+    private void Report(Mark mark, string events)
+    {
+        // A replaced category has a refusal of its own, and one acceptance is enough.
+        var keys = check.Model.Shapes.Keys.FirstOrDefault(keys => keys.Kind == mark.Kind && keys.Name == mark.Event);
+        if (keys is not null && mark.Gap is null && check.IsAccepted(keys.Name, keys.AcceptedId))
             return;
+        if (mark.Holds is not { } category)
+        {
+            check.Refuse(mark.Event, mark.Id, mark.Explain(events));
+        }
+        else if (check.Hold(mark.Event, mark.Id, $"Commands of '{category}' fail. {mark.Explain(events)}") is { } error)
+        {
+            check.Holds.Categories[category] = error;
+            _gaps.Keep(mark.Event, mark.Gap!);
+        }
+    }
+
+    /// <returns>Whether it has seen all events, or all since the time.</returns>
+    private async ValueTask<bool> SearchAsync(List<Mark> marks, DateTimeOffset? since, CancellationToken cancellationToken)
+    {
         var search = new BoundedSearch(check.Storage);
         var byType = marks.ToLookup(mark => mark.Event);
         var types = byType.Select(same => same.Key).ToHashSet(StringComparer.Ordinal);
         var lacksEvents = false;
-        var isComplete = await search.InAllAsync(SearchAsync, cancellationToken).ConfigureAwait(false) && !lacksEvents;
-        foreach (var mark in marks.Where(mark => mark.Missed is not null || (!isComplete && mark.IsChange && !mark.IsConfirmed)))
-        {
-            // A replaced category has a refusal of its own, and one acceptance is enough.
-            var keys = check.Model.Shapes.Keys.FirstOrDefault(keys => keys.Kind == mark.Kind && keys.Name == mark.Event);
-            if (keys is not null && check.Model.Shapes.Known.IsAccepted(keys.Name, keys.AcceptedId))
-                continue;
-            check.Refuse(mark.Event, mark.Id, mark.Explain(mark.Missed is { } first
-                ? $"stored events, such as version {first.Version} of '{first.Stream}',"
-                : "events that earlier releases may have stored"));
-        }
+        return await search.InAllAsync(SearchAsync, cancellationToken).ConfigureAwait(false) && !lacksEvents;
 
         async ValueTask<bool> SearchAsync(StoredJournal journal)
         {
-            lacksEvents |= await journal.LacksEventsAsync(cancellationToken).ConfigureAwait(false);
-            return await search.VisitAsync(journal, default, types, Examine, cancellationToken).ConfigureAwait(false);
+            var from = since is { } time ? await search.FindEarlierAsync(journal, time, cancellationToken).ConfigureAwait(false) : null;
+            lacksEvents |= from is null && await journal.LacksEventsAsync(cancellationToken).ConfigureAwait(false);
+            return await search.VisitAsync(
+                journal, from ?? default, types, each => each.Metadata.Time < since || Examine(each), cancellationToken)
+                .ConfigureAwait(false);
         }
 
         bool Examine(RecordedEvent recorded)
@@ -54,24 +84,29 @@ internal sealed class NewMarks(NameCheck check)
     private IEnumerable<Mark> Tags()
     {
         var router = check.Model.Aggregates.Select(aggregate => aggregate.Tags).FirstOrDefault(tags => tags is not null);
-        foreach (var (name, stored) in router is null ? [] : Codec.Registered.Types.AsEnumerable())
+        foreach (var (name, stored) in Codec.Registered.Types)
         {
             var tags = new[] { stored, Codec.Registered.VersionsOf(stored).Last() }
-                .SelectMany(router!.ReadersOf, (type, tag) => (Type: type, Tag: tag))
-                .DistinctBy(each => (each.Tag.Aggregate, each.Tag.Source));
-            foreach (var (type, tag) in tags)
+                .SelectMany(type => router?.ReadersOf(type) ?? [], (type, tag) => (Type: type, Tag: tag))
+                .DistinctBy(each => (each.Tag.Aggregate, each.Tag.Source))
+                .ToDictionary(each => DeclaredNames.IdOf("tag", name, each.Tag.Aggregate.Category, each.Tag.Source));
+            var gaps = _gaps.Compare(name, tags.Keys);
+            foreach (var (id, (type, tag)) in tags)
             {
-                var category = tag.Aggregate.Category;
-                var id = DeclaredNames.IdOf("tag", name, category, tag.Source);
+                var gap = gaps.Find(each => each.Tag == id);
                 // A deletion takes its aggregate's tag off shared events, so their tags say nothing about a mark that was already there.
-                if (!check.Declare(id) || WasTagged(name, tag))
+                if ((!check.Declare(id) || WasTagged(name, tag)) && gap is null)
                     continue;
-                yield return new(StoredKind.Tags, name, id, recorded => HasTag(recorded, type, tag), events =>
-                    $"The event '{type}' has the new tag '{category}', but {events} were written without it, so " +
-                    $"'{tag.Aggregate.StateType}' would lack part of its history. Remove the tag. Add a tagged event type without an " +
-                    "upcast instead, and emit it for the existing data with a command.")
+                if (WasUntagged(name, tag))
+                    _gaps.NoteAdded(id);
+                yield return new(StoredKind.Tags, name, gap?.Id ?? id, recorded => HasTag(recorded, type, tag), events =>
+                    $"The event '{type}' has the {(gap is null ? "new" : "restored")} tag '{tag.Aggregate.Category}', but {events} were " +
+                    $"written without it, so '{tag.Aggregate.StateType}' would lack part of its history. Remove the tag. Add a tagged " +
+                    "event type without an upcast instead, and emit it for the existing data with a command.")
                 {
-                    IsChange = WasUntagged(name, tag),
+                    IsChange = gap is not null || WasUntagged(name, tag),
+                    Gap = gap,
+                    Holds = gap is { IsOfRollback: false } ? tag.Aggregate.Category : null,
                 };
             }
         }
@@ -161,6 +196,12 @@ internal sealed class NewMarks(NameCheck check)
     {
         /// <summary>Whether earlier releases may have written the event without it. That decides if the search is incomplete.</summary>
         public required bool IsChange { get; init; }
+
+        /// <summary>Set for a tag that has returned, of which only the events since its removal count.</summary>
+        public TagGap? Gap { get; init; }
+
+        /// <summary>The category whose commands fail instead of the start, because the release is a rollback.</summary>
+        public string? Holds { get; init; }
 
         public bool IsConfirmed { get; set; }
 

@@ -1,85 +1,93 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Finds a renamed reaction or outlet, which would skip or repeat events, and a renamed step, whose command would get a new id.
-/// </summary>
+/// <summary>Finds a renamed reaction or outlet, which would skip or repeat events. The progress records name every reaction that the book
+/// has had, so a rollback has no new name. It holds a reaction that returns after another has taken its place.</summary>
 internal sealed class RenamedReactions(NameCheck check)
 {
     private static readonly EventAudience s_audience = EventAudience.Default with { SkipsHistory = true };
 
+    public static string PlainNameOf(string reaction) => new ProjectionId(reaction, 1).PlainName;
+
     public async ValueTask CheckAsync(CancellationToken cancellationToken)
     {
-        await CheckNamesAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var (reaction, command, change) in TypeReflection.IsSupported ? CompareSteps() : [])
+        string[] own = [FailedTimers.Id.Name, TimerWriter.Identity.Name];
+        string[] registered = [.. check.Consumers.Reactions.Keys.Except(own).Order(StringComparer.Ordinal)];
+        if (registered.Length == 0)
+            return;
+        foreach (var name in check.Consumers.OfHost.Except(own))
+            check.Declare(HostId(name));
+        var recorded = (await check.Storage.Progress.ListAsync(cancellationToken).ConfigureAwait(false))
+            .Select(each => each.Reaction).ToHashSet();
+        string[] added = [.. registered.Except(recorded)];
+        foreach (var old in recorded.Except(own).Except(registered).Order(StringComparer.Ordinal))
         {
-            if (change is { Gone: [_, ..], Added: [_, ..] }
-                && await BacklogAsync(reaction, cancellationToken).ConfigureAwait(false) is { } why)
-            {
-                check.Refuse(PlainNameOf(reaction), change.Id,
-                    $"The reaction '{PlainNameOf(reaction)}' sends '{command}' as the step {NameChange.List(change.Added)} instead of " +
-                    $"{NameChange.List(change.Gone)}, and {why}. If an event is delivered again, the command would take effect twice. " +
-                    "Keep the step's name; a call without one has the step ''.",
-                    change.IsRollback);
-            }
+            if (added.Length > 0 && (check.Consumers.IsGivenUp(old) || check.WasAdmitted(HostId(old))))
+                await CheckReplacedAsync(old, added, cancellationToken).ConfigureAwait(false);
+            foreach (var name in registered.Where(name => check.WasAdmitted(RepeatId(name, old)) && !check.WasAdmitted(BothId(name, old))))
+                await HoldAsync(name, old, cancellationToken).ConfigureAwait(false);
+        }
+        foreach (var name in registered)
+        {
+            foreach (var other in registered.Where(other => check.WasAdmitted(RepeatId(name, other))))
+                check.Declare(BothId(name, other));
         }
     }
 
-    private static string PlainNameOf(string reaction) => new ProjectionId(reaction, 1).PlainName;
+    /// <summary>Declares that a reaction belongs to the host of plugins, so that it is gone if a later host lacks it.</summary>
+    private static string HostId(string name) => DeclaredNames.IdOf("host", name);
 
-    private static (string, string)? UseOf(MethodBase called) =>
-        called.DeclaringType == typeof(ReactionContext) && called.Name == nameof(ReactionContext.SendAsync)
-            ? (called.GetGenericArguments()[0].Name, "step")
-            : null;
+    /// <summary>Declares that a reaction may repeat what another has done.</summary>
+    private static string RepeatId(string name, string other) => DeclaredNames.IdOf("repeats", name, other);
 
-    /// <summary>The steps are compared for each type of command, so that removing one command and adding another is no rename.</summary>
-    [RequiresUnreferencedCode(TypeReflection.Needed)]
-    [RequiresDynamicCode(TypeReflection.Needed)]
-    private List<(string Reaction, string Command, NameChange Change)> CompareSteps() =>
-    [
-        .. from reaction in check.Consumers.Classes
-           where reaction.Class.IsAssignableTo(typeof(IReaction)) && !CodeOrigin.IsDaybook(reaction.Class.Assembly)
-           let members = StoredMembers.Hierarchy(reaction.Class).SelectMany(type => type.GetMembers(CodeDigest.Declared))
-           let code = ConstantArguments.In(members.OfType<MethodBase>(), UseOf)
-           from command in code?.Uses ?? []
-           let key = $"steps/{PlainNameOf(reaction.Name)}/{command}"
-           select (reaction.Name, command, check.Compare(key, code!.Of(command), name => code.Literals.Contains(name) && code.HasComputed)),
-    ];
+    /// <summary>Declares that a release has had both reactions, so they are not the same.</summary>
+    private static string BothId(string name, string other) => DeclaredNames.IdOf("both", name, other);
 
-    /// <summary>The progress records name every reaction that the book has had, so a rollback has no new name.</summary>
-    private async ValueTask CheckNamesAsync(CancellationToken cancellationToken)
+    private async ValueTask CheckReplacedAsync(string old, string[] added, CancellationToken cancellationToken)
     {
-        var registered = check.Consumers.Reactions;
-        string[] own = [FailedTimers.Id.Name, TimerWriter.Identity.Name];
-        if (!registered.Keys.Except(own).Any())
+        var name = PlainNameOf(old);
+        var id = DeclaredNames.IdOf(added.Prepend(old));
+        if (await IsRetiredAsync(old, cancellationToken).ConfigureAwait(false))
             return;
-        var recorded = (await check.Storage.Progress.ListAsync(cancellationToken).ConfigureAwait(false))
-            .Select(each => each.Reaction).ToHashSet();
-        string[] added = [.. registered.Keys.Except(own).Except(recorded).Order(StringComparer.Ordinal)];
-        var gone = recorded.Except(own).Except(registered.Keys).Where(check.Consumers.IsGivenUp).Order(StringComparer.Ordinal);
-        foreach (var old in added.Length > 0 ? gone : Enumerable.Empty<string>())
+        foreach (var successor in added)
         {
-            if (await ProgressOfAsync(old, new PartitionId(0), cancellationToken).ConfigureAwait(false) is { IsRetired: true })
-                continue;
-            var why = Array.Exists(added, name => registered[name] == ReactionStart.Beginning)
-                ? "the new one would handle the old one's events again"
-                : await BacklogAsync(old, cancellationToken).ConfigureAwait(false);
-            if (why is null)
-                continue;
-            var name = PlainNameOf(old);
-            check.Refuse(name, DeclaredNames.IdOf(added.Prepend(old)),
+            check.Declare(RepeatId(old, successor));
+            if (!check.IsAccepted(name, id))
+                check.Declare(RepeatId(successor, old));
+        }
+        var why = Array.Exists(added, each => check.Consumers.Reactions[each] == ReactionStart.Beginning)
+            ? "the new one would handle the old one's events again"
+            : await BacklogAsync(old, cancellationToken).ConfigureAwait(false);
+        if (why is not null)
+        {
+            check.Refuse(name, id,
                 $"The reaction or outlet '{name}' is gone, {NameChange.List(added.Select(PlainNameOf))} is new, and {why}. If it was " +
                 $"renamed, keep its stored name. If it was removed, retire it with 'daybook reactions retire {name}'.");
         }
     }
 
+    /// <summary>Each run compares the progress of both, because the other one may still be running.</summary>
+    private async ValueTask HoldAsync(string reaction, string substitute, CancellationToken cancellationToken)
+    {
+        if (await IsRetiredAsync(substitute, cancellationToken).ConfigureAwait(false))
+            return;
+        var name = PlainNameOf(reaction);
+        var other = PlainNameOf(substitute);
+        var id = RepeatId(reaction, substitute);
+        check.Holds.Substitutes.Add(new(reaction, substitute, check.IsAccepted(name, id) ? null
+            : $"'{other}' has run in place of '{name}'. If that was another name of the same reaction or outlet, '{name}' would repeat " +
+            $"its side effects: call AcceptShape(\"{name}\", \"{id}\") on the builder to continue where '{other}' has stopped. " +
+            $"Otherwise run 'daybook reactions retire {other}', and '{name}' handles those events."));
+    }
+
+    private async ValueTask<bool> IsRetiredAsync(string reaction, CancellationToken cancellationToken) =>
+        await ProgressOfAsync(reaction, new PartitionId(0), cancellationToken).ConfigureAwait(false) is { IsRetired: true };
+
     /// <returns>Why the reaction may get events that it has begun to handle, or has not handled; null if it has caught up.</returns>
-    private async ValueTask<string?> BacklogAsync(string reaction, CancellationToken cancellationToken)
+    public async ValueTask<string?> BacklogAsync(string reaction, CancellationToken cancellationToken)
     {
         if (await check.IsRunningAsync(cancellationToken).ConfigureAwait(false))
             return "the previous release is still running";

@@ -1,4 +1,5 @@
 using Daybook.Core.Model;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
@@ -8,6 +9,8 @@ namespace Daybook.Core.Features;
 /// </summary>
 internal static class UniqueProtection
 {
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Finds the properties that need their first backfill. A release without a property drops its protection.</summary>
     public static async ValueTask<List<UniqueRule>> FindUnprotectedAsync(NameCheck check, CancellationToken cancellationToken)
     {
@@ -17,6 +20,7 @@ internal static class UniqueProtection
             var recorded = check.Recorded.NamesIn(GroupOf(aggregate));
             var rules = (aggregate.Unique?.Rules ?? []).Select(rule => (Rule: rule, Id: UniqueCode.NamingOf(check.Model, aggregate, rule)))
                 .ToList();
+            rules.ForEach(each => each.Rule.Naming = each.Id);
             var isComplete = rules.TrueForAll(each => recorded.Contains(each.Id))
                 || await HasNothingToFillAsync(check, aggregate, cancellationToken).ConfigureAwait(false);
             var byProtection = rules.ToLookup(each => isComplete || recorded.Contains(each.Id));
@@ -24,6 +28,27 @@ internal static class UniqueProtection
             found.AddRange(byProtection[false].Select(each => each.Rule));
         }
         return found;
+    }
+
+    /// <summary>Waits until no node of a spread book can write a value of the category without its claim, which a backfill would miss.
+    /// </summary>
+    public static async Task WaitForNodesAsync(CheckedBook book, AggregateModel aggregate, CancellationToken cancellationToken)
+    {
+        var clock = book.Scheduler.RunningClock(book.Time);
+        foreach (var rule in aggregate.Unique!.Rules.Where(rule => rule.IsBackfilling && book.Members() is not []))
+        {
+            // Daybook 0.6.0 does not report its properties. It has this one if values are claimed.
+            var isUsed = await book.StreamsAsync(rule.Claims.Category, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
+            bool Lacks(CheckedMember? node) => node is null
+                || (node.Categories.Contains(aggregate.Category) && !(node.Unique?.Contains(rule.Naming) ?? isUsed));
+            if (!book.Members().Any(Lacks))
+                continue;
+            using var waiting = Job.SuspendWatch();
+            // A node that has left the cluster may not have handed its partitions over yet.
+            while (rule.IsBackfilling && book.Members() is var members
+                && (members.Any(Lacks) || !book.All.All(partition => members.Any(node => node!.Owns(partition)))))
+                await book.Scheduler.DelayAsync(s_pollInterval, clock, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Call it when a backfill of the category is complete.</summary>

@@ -33,7 +33,7 @@ internal sealed class TimerLookup(IPartitionClient partitions, Func<IProjectionS
         {
             var why = late.IsCancellationRequested ? $"No response within {s_longestWait.TotalSeconds} s." : ExceptionText.Of(e);
             throw new DaybookException(ErrorCode.Unavailable,
-                $"The command needs the pending timers of '{aggregate.Stream}', because a timer's key can mean several aggregates. " +
+                $"The command needs the pending timers of '{aggregate.Stream}'. " +
                 $"Nothing was written. Check the projection '{TimerTable.Name}', and try again. {why}", e);
         }
     }

@@ -29,6 +29,9 @@ internal sealed class MemberGuard(Func<CancellationToken, ValueTask<IReadOnlyLis
     /// <summary>Whether a refusal may end once the receiver knows the sender's shapes.</summary>
     public static bool NeedsIntroduction(DaybookException error) => Says(error, UnrecordedText);
 
+    /// <summary>Reads what the book has recorded by now.</summary>
+    public ValueTask<IReadOnlyList<RecordedShape>> ReadShapesAsync(CancellationToken cancellationToken) => readShapes(cancellationToken);
+
     /// <summary>Learns the shapes of a client, which cannot record them.</summary>
     public void Introduce(IEnumerable<RecordedShape> shapes)
     {

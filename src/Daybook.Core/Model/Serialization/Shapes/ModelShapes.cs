@@ -14,6 +14,9 @@ internal sealed record ModelShapes(IReadOnlyList<TypeShape> Types, KnownShapes K
     /// <summary>Those of the model's codec.</summary>
     public ReadGuards Guards { get; init; } = new();
 
+    /// <summary>What the release must not do after a rollback; set by its admission.</summary>
+    public NameHolds Holds { get; set; } = new();
+
     /// <summary>Whether the book stores commands for timers.</summary>
     public bool HasTimers { get; init; }
 

@@ -27,6 +27,12 @@ internal sealed record RecordedShape(StoredKind Kind, string Name, string Id, st
     /// <inheritdoc cref="TypeShape.Fingerprint"/>
     public long? Fingerprint { get; init; }
 
+    /// <summary>The id of the fold in the <see cref="Fingerprint"/>. Null in a record of Daybook 0.6.0 or earlier.</summary>
+    public uint? Fold { get; init; }
+
+    /// <inheritdoc cref="FoldIdentity.LateBound"/>
+    public string? LateBound { get; init; }
+
     /// <inheritdoc cref="TypeShape.HasNamesake"/>
     public bool HasNamesake { get; init; }
 

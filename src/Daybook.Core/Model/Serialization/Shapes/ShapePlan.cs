@@ -95,7 +95,7 @@ internal sealed class ShapePlan
     /// <summary>Snapshots and stored commands name their shape, and are checked when they are read.</summary>
     private void RecordOnly(TypeShape type, List<RecordedShape> records)
     {
-        if (records.Exists(shape => shape with { Replaces = false } == type.ToRecord()))
+        if (records.Exists(shape => shape with { Replaces = false, Fold = null } == type.ToRecord() with { Fold = null }))
             return;
         var history = new ShapeHistory(records);
         var isChecked = !type.IsOnlySent && !_model.Known.IsAccepted(type) && !history.HasOpened(type);

@@ -90,6 +90,9 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
     /// <summary>The fingerprint in the snapshots of a state; null for other types.</summary>
     public long? Fingerprint { get; init; }
 
+    /// <summary>The fold of a state; null for other types.</summary>
+    public FoldIdentity? Fold { get; init; }
+
     /// <summary>Whether another command has the same name in another namespace.</summary>
     public bool HasNamesake { get; init; }
 
@@ -103,8 +106,15 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
     public static string IdOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 6);
 
     /// <summary>What the book records of it.</summary>
-    public RecordedShape ToRecord(Supersession? supersedes = null) =>
-        new(kind, name, Id, Text) { Details = Details, Supersedes = supersedes, Fingerprint = Fingerprint, HasNamesake = HasNamesake };
+    public RecordedShape ToRecord(Supersession? supersedes = null) => new(kind, name, Id, Text)
+    {
+        Details = Details,
+        Supersedes = supersedes,
+        Fingerprint = Fingerprint,
+        Fold = Fold?.Recorded,
+        LateBound = Fold?.LateBound,
+        HasNamesake = HasNamesake,
+    };
 
     /// <summary>The error message for changes, with the call that accepts them.</summary>
     public string Explain(IEnumerable<ShapeChange> changes) => Explain(ShapeChange.Join(changes));

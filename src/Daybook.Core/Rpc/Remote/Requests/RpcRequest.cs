@@ -48,6 +48,7 @@ internal enum RpcKind : byte
     Query = 47,
     SharedWait = 48,
     SnapshotState = 49,
+    EventShapes = 57,
 }
 
 /// <summary>A request to the owner of a partition in another process. Each kind defines its wire format and that of its response.</summary>

@@ -54,7 +54,10 @@ internal sealed partial class UniqueCheck(CheckedBook book, ILogger logger) : IO
         }
         backfill.Conflicts.AddUnlisted(progress.Unlisted);
         if (progress.Next is { } from)
+        {
+            await UniqueProtection.WaitForNodesAsync(book, aggregate, cancellationToken).ConfigureAwait(false);
             await backfill.RunAsync(from, SaveAsync, cancellationToken).ConfigureAwait(false);
+        }
         await SaveAsync(null).ConfigureAwait(false);
         return backfill;
 

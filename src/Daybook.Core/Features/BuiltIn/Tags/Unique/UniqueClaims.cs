@@ -30,7 +30,8 @@ internal sealed class UniqueClaims(DecisionDraft draft)
         if (draft is { Rejection: null, Missing: [] } && _changes.Find(change => change.IsTaken && change.Rule.IsBackfilling) is { } early)
             throw new DaybookException(ErrorCode.Unavailable,
                 $"The [Unique] property '{early.Rule.Property}' of '{early.Model.StateType}' is new or has changed, and its existing " +
-                "values are still being reserved. Nothing was written. Try again when the backfill has ended.");
+                "values are still being reserved. Nothing was written. Try again when all nodes have the property, and the " +
+                "backfill has ended.");
     }
 
     /// <summary>An invalid value that is stored already has no claim, and may stay or be replaced.</summary>

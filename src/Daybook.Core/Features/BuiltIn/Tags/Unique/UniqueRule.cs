@@ -16,6 +16,9 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
 
     public string Property => property;
 
+    /// <summary>Its <see cref="UniqueCode.NamingOf"/>; null until the model is admitted.</summary>
+    public string? Naming { get; set; }
+
     /// <summary>Whether existing values may still lack their claims, so that no value can be taken.</summary>
     public bool IsBackfilling
     {
