@@ -130,6 +130,12 @@ public sealed class ModelTests
     [InlineData("[EventType(\"other.v1\")] public sealed record Other; public sealed record Find(string Lost); " +
         "public sealed record Lost { public static Lost Create(Opened e) => new(); public Lost Aply(Other e) => this; } " +
         "public static class H { public static Decision Handle(Find c, Lost lost) => Decision.Nothing; }", "name it Apply")]
+    [InlineData("[EventType(\"other.v1\")] public sealed record Other; public sealed record Find(string Lost); " +
+        "public sealed record Lost { public static Lost Create(Opened e) => new(); public Lost Apply(object e) => this; " +
+        "public Lost When(Other e) => new(); } " +
+        "public static class H { public static Decision Handle(Find c, Lost lost) => Decision.Nothing; }", "name it Apply")]
+    [InlineData("public static class H { public static Decision Handle(Open c, Account account) => Decision.Nothing; } " +
+        "public static class Rules { public static Decision Validate(Open c) => Decision.Nothing; }", "move it into H")]
     [InlineData("public static class H { public static Decision Handle(Open c, Account account) => Decision.Nothing; " +
         "static Decision Validate(Open c) => Decision.Nothing; }", "does not check the command")]
     [InlineData("public static class H { public static Decision Handle(Open c, Account account) => Decision.Nothing; " +

@@ -50,6 +50,29 @@ public sealed class ScopedClassTests
         Assert.Contains("Report cannot be created: it is a singleton", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Singleton_that_gets_a_scoped_value_through_a_factory_keeps_the_host_from_starting()
+    {
+        var builder = Builder(book => book.AddPreparation<Weigh>(ServiceLifetime.Scoped).AddBehavior<Gate>(), "Production");
+        builder.Services.AddTransient(services => new Flag(services.GetRequiredService<Unit>().IsDisposed));
+        using var host = builder.Build();
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => host.StartAsync());
+        Assert.Contains("Gate cannot be created: it is a singleton", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"'{typeof(Unit)}'", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Singleton_may_get_a_value_of_another_singleton_through_a_factory()
+    {
+        var builder = Builder(book => book.AddPreparation<Weigh>(ServiceLifetime.Scoped).AddBehavior<Gate>(), "Production");
+        builder.Services.AddTransient(services => new Flag(services.GetServices<Uses>().Any()));
+        using var host = builder.Build();
+        await host.StartAsync();
+        var book = host.Services.GetRequiredService<IDaybook>();
+        Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Fill("a"), new CommandId(Guid.NewGuid())));
+        await host.StopAsync();
+    }
+
     private static HostApplicationBuilder Builder(Action<DaybookBuilder> add, string environment = "Development")
     {
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { EnvironmentName = environment });
@@ -78,6 +101,15 @@ public sealed class ScopedClassTests
     }
 
     private sealed record Repository(Unit Unit);
+
+    private sealed record Flag(bool IsSet);
+
+    [Authorizes(false)]
+    private sealed class Gate(Flag flag) : ICommandBehavior
+    {
+        public ValueTask<Outcome> HandleAsync(object command, CommandId id, CommandOptions options, NextBehavior next,
+            CancellationToken cancellationToken) => flag.IsSet ? next(options) : default;
+    }
 
     [Authorizes(false)]
     private sealed class Lookup(Repository repository) : ICommandBehavior

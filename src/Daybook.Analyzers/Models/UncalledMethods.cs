@@ -24,9 +24,8 @@ internal sealed class UncalledMethods(Compilation compilation, CancellationToken
         let creates = method.IsStatic && !method.Parameters.Any(each => Same(each.Type, state))
         where (method.ReturnsVoid && !creates) || Symbols.Inherited(method.ReturnType).Any(type => Same(type, state))
         let meant = creates ? "Create" : "Apply"
-        let folded = (creates ? folds.Creates.Concat(folds.Applies) : folds.Applies).Select(fold => FoldSymbols.EventOf(fold).Type)
-        where !folded.Any(type => Same(type, taken[0]) || (!Spelling.AreSimilar(method.Name, meant)
-            && (compilation.HasImplicitConversion(taken[0], type) || compilation.HasImplicitConversion(type, taken[0]))))
+        let folded = creates ? folds.Creates.Concat(folds.Applies) : folds.Applies
+        where !folded.Any(fold => Covers(fold, taken[0], isMisspelled: Spelling.AreSimilar(method.Name, meant)))
         where !IsCalled(method)
         select (method,
             $"it is never called, so '{taken[0].Name}' does not change the state; make it public and name it {meant}, or remove it");
@@ -36,6 +35,7 @@ internal sealed class UncalledMethods(Compilation compilation, CancellationToken
         from method in types.SelectMany(type => type.GetMembers()).OfType<IMethodSymbol>()
         where !registered.Any(handler => Same(handler, method))
         let why = WhyHandlerIsSkipped(method, registered) ?? WhyValidationIsSkipped(method, registered)
+            ?? WhyValidationIsStray(method, registered)
         where why is not null && !IsCalled(method)
         select (method, why);
 
@@ -77,6 +77,35 @@ internal sealed class UncalledMethods(Compilation compilation, CancellationToken
             && handler.Parameters.Any(given => method.Parameters.Any(taken => Same(given.Type, taken.Type))))
             ? "it is never called, so it does not check the command; make it a public static method named Validate, or remove it"
             : null;
+    }
+
+    private static string? WhyValidationIsStray(IMethodSymbol method, IMethodSymbol[] registered)
+    {
+        if (method is not { Name: "Validate" or "Before", IsVirtual: false, IsAbstract: false, IsOverride: false })
+            return null;
+        var taken = method.Parameters.Select(each => each.Type).Concat(method.IsStatic ? [] : [method.ContainingType]).ToArray();
+        var decides = Symbols.Inherited(method.ReturnType).Any(type => type.ToDisplayString() == "Daybook.Decision");
+        var handler = registered.FirstOrDefault(each => taken.Any(type => Same(type, each.Parameters.FirstOrDefault()?.Type)));
+        if (handler is null || Symbols.Inherited(handler.ContainingType).Any(type => Same(type, method.ContainingType)))
+            return null;
+        return decides || (method.IsStatic && handler.Parameters.Skip(1).Any(given => taken.Any(type => Same(type, given.Type))))
+            ? $"it is never called, so it does not check the command; move it into {handler.ContainingType.Name}, or remove it"
+            : null;
+    }
+
+    /// <summary>Whether a fold takes an event. One for a base type must name the event's type, or pass its parameter on.</summary>
+    private bool Covers(IMethodSymbol fold, ITypeSymbol @event, bool isMisspelled)
+    {
+        var parameter = FoldSymbols.EventOf(fold);
+        if (Same(parameter.Type, @event))
+            return true;
+        if (isMisspelled || !compilation.HasImplicitConversion(@event, parameter.Type))
+            return !isMisspelled && compilation.HasImplicitConversion(parameter.Type, @event);
+        return fold.IsVirtual || fold.DeclaringSyntaxReferences.IsEmpty || fold.DeclaringSyntaxReferences
+            .SelectMany(each => each.GetSyntax(cancellationToken).DescendantNodes().OfType<IdentifierNameSyntax>())
+            .Any(use => use.Identifier.ValueText == @event.Name
+                || (use.Identifier.ValueText == parameter.Name
+                    && use.Parent is not MemberAccessExpressionSyntax { Parent: not InvocationExpressionSyntax }));
     }
 
     /// <summary>The methods of a name that the project refers to. Candidates count, since generated code is missing.</summary>

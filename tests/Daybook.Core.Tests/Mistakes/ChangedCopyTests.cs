@@ -5,10 +5,12 @@ namespace Daybook.Core.Tests.Mistakes;
 
 public sealed class ChangedCopyTests
 {
-    public enum Act { ChangeOnly, ChangeOther, ChangeLookedUp, ChangeAndEmit, ChangeAndReject, Read }
+    public enum Act { ChangeOnly, ChangeOther, ChangeLookedUp, ChangeAndEmit, ChangeAndReject, ChangeAndSchedule, ChangeAndNote, Read }
 
     [Theory]
     [InlineData(Act.ChangeOnly, "purse/a")]
+    [InlineData(Act.ChangeAndSchedule, "purse/a")]
+    [InlineData(Act.ChangeAndNote, "purse/a")]
     [InlineData(Act.ChangeOther, "purse/b")]
     [InlineData(Act.ChangeLookedUp, "purse/c")]
     public async Task Change_to_a_state_that_gets_no_event_fails_the_command(Act act, string stream)
@@ -35,12 +37,105 @@ public sealed class ChangedCopyTests
         Assert.Equal(total, (await book.ReadAsync<Purse>("a")).State!.Total);
     }
 
+    [Theory]
+    [InlineData(Use.Count, true)]
+    [InlineData(Use.Count, false)]
+    [InlineData(Use.Close, true)]
+    [InlineData(Use.Close, false)]
+    [InlineData(Use.AddNote, true)]
+    [InlineData(Use.Spoil, true)]
+    public async Task Change_fails_the_command_even_if_it_resembles_a_cache_or_cannot_be_serialized(Use use, bool isStorable)
+    {
+        await using var book = await OpenTankAsync(isStorable);
+
+        var failed = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Inspect("a", use)));
+
+        Assert.Contains("'tank/a', but emits no event", failed.Message, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Caches_that_methods_fill_are_no_change(bool isStorable)
+    {
+        await using var book = await OpenTankAsync(isStorable);
+
+        Assert.IsType<Outcome.Accepted>(await book.Send(new Inspect("a", Use.Read)));
+    }
+
+    private static async Task<Book> OpenTankAsync(bool isStorable)
+    {
+        var book = await With(typeof(HandlersOf<Tank>), typeof(Inspections)).OpenAsync();
+        await book.Send(new Open("a"));
+        await book.Send(new Pay("a", isStorable ? 1 : 0));
+        return book;
+    }
+
     private static async Task<Book> OpenAsync()
     {
-        var book = await With(typeof(HandlersOf<Purse>), typeof(Moves)).OpenAsync();
+        var book = await With(typeof(HandlersOf<Purse>), typeof(Moves)).AddEvent<Noted>().AddTimers().OpenAsync();
         foreach (var key in new[] { "a", "b", "c" })
             await book.Send(new Open(key));
         return book;
+    }
+
+    [EventType("mistakes.noted", ChangesState = false)]
+    public sealed record Noted;
+
+    public enum Use { Read, Count, Close, AddNote, Spoil }
+
+    public sealed record Inspect(string Tank, Use Use);
+
+    public sealed class Gauge
+    {
+        private string? _text;
+
+        public int Amount { get; set; }
+
+        public string Text() => _text ??= $"{Amount} l";
+    }
+
+    public sealed class Tank
+    {
+        private int? _total;
+        private int _count;
+        private bool _isClosed;
+        private List<string>? _notes;
+
+        /// <summary>JSON cannot write the quotient of 0 and 0.</summary>
+        public double Level { get; set; }
+
+        public List<Gauge> Gauges { get; set; } = [];
+
+        public static Tank Create(Opened e) => new();
+
+        public void Apply(Paid e)
+        {
+            Gauges.Add(new() { Amount = e.Amount });
+            Level = (double)e.Amount / e.Amount;
+            _total = null;
+        }
+
+        public int Total() => _total ??= Gauges.Sum(gauge => gauge.Amount);
+
+        public List<string> Notes() => _notes ??= [];
+
+        public int Next() => ++_count;
+
+        public bool TryClose() => !_isClosed && (_isClosed = true);
+    }
+
+    public static class Inspections
+    {
+        public static Decision Handle(Inspect c, Tank tank)
+        {
+            switch (c.Use)
+            {
+                case Use.Count: tank.Next(); break;
+                case Use.Close: tank.TryClose(); break;
+                case Use.AddNote: tank.Notes().Add("seen"); break;
+                case Use.Spoil: tank.Level = double.NaN; break;
+            }
+            return tank.Total() > 5 || tank.Gauges[0].Text() is "" ? Decision.Reject("full") : Decision.Nothing;
+        }
     }
 
     public sealed record Move(string From, string To, Act Act);
@@ -72,6 +167,8 @@ public sealed class ChangedCopyTests
             return c.Act switch
             {
                 Act.ChangeOnly => Decision.Nothing,
+                Act.ChangeAndSchedule => Decision.On(c.From).Schedule(new Pay(c.From, 1), DateTimeOffset.UnixEpoch.AddYears(200), "pay"),
+                Act.ChangeAndNote => Decision.On(c.From).Emit(new Noted()),
                 Act.ChangeAndReject => Decision.Reject("no"),
                 _ => Decision.On(c.From).Emit(new Paid(1)),
             };

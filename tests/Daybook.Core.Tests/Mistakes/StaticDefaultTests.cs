@@ -10,6 +10,10 @@ public sealed class StaticDefaultTests
     [InlineData(typeof(InPart), "Limits.Default")]
     [InlineData(typeof(InList), "Limits.Default")]
     [InlineData(typeof(LookedUp), "LookedUp.s_plans")]
+    [InlineData(typeof(SameMember), "Roles.Default")]
+    [InlineData(typeof(Aliased), "Roles.Default")]
+    [InlineData(typeof(EitherMember), "Roles.Default")]
+    [InlineData(typeof(CopiedItems), "Limits.Default")]
     [InlineData(typeof(SharedList), "SharedList.s_none")]
     public void State_that_changes_a_static_object_fails_the_start(Type state, string source) =>
         WithState(state).AssertRefused(source, "all aggregates share");
@@ -22,6 +26,8 @@ public sealed class StaticDefaultTests
     [InlineData(typeof(Own))]
     [InlineData(typeof(ReplacingItem))]
     [InlineData(typeof(Replacing))]
+    [InlineData(typeof(OtherMember))]
+    [InlineData(typeof(OtherList))]
     [InlineData(typeof(CopyOnWrite))]
     public void State_that_changes_only_its_own_objects_is_accepted(Type state) => WithState(state).AssertAccepted();
 
@@ -137,6 +143,73 @@ public sealed class StaticDefaultTests
             if (Limits == Limits.Default)
                 Limits = new();
             Limits.Raise(e.Amount);
+        }
+    }
+
+    public sealed class Roles
+    {
+        public static readonly List<string> Default = ["user"];
+
+        public List<string> Names { get; set; } = [];
+    }
+
+    public abstract class WithRoles
+    {
+        public Roles Basic { get; set; } = new();
+
+        public Roles Extra { get; set; } = new();
+
+        public void Apply(Opened e) => Basic = new() { Names = Roles.Default };
+    }
+
+    public sealed class OtherMember : WithRoles
+    {
+        public void Apply(Paid e) => Extra.Names.Add("payer");
+    }
+
+    public sealed class SameMember : WithRoles
+    {
+        public void Apply(Paid e) => Basic.Names.Add("payer");
+    }
+
+    public sealed class EitherMember : WithRoles
+    {
+        public void Apply(Paid e) => (e.Amount > 0 ? Extra : Basic).Names.Add("payer");
+    }
+
+    public sealed class Aliased : WithRoles
+    {
+        public void Apply(Paid e)
+        {
+            Extra.Names.Add("payer");
+            Extra = Basic;
+        }
+    }
+
+    public abstract class WithCards
+    {
+        public List<Limits> Basic { get; set; } = [];
+
+        public List<Limits> Extra { get; set; } = [];
+
+        public void Apply(Opened e) => Basic.Add(Limits.Default);
+    }
+
+    public sealed class OtherList : WithCards
+    {
+        public void Apply(Paid e)
+        {
+            Extra.Add(new());
+            Extra[0].Raise(e.Amount);
+        }
+    }
+
+    public sealed class CopiedItems : WithCards
+    {
+        public void Apply(Paid e)
+        {
+            Extra.AddRange(Basic);
+            Extra[0].Raise(e.Amount);
         }
     }
 

@@ -14,11 +14,12 @@ public sealed class UncalledCodeTests
     [InlineData(typeof(Misspelled), "Aply(Paid)")]
     [InlineData(typeof(Renamed), "When(Paid)")]
     [InlineData(typeof(WithFallback), "apply(Paid)")]
+    [InlineData(typeof(RenamedWithFallback), "When(Paid)")]
     [InlineData(typeof(WithFactory), "Craete(Paid)")]
     public void Fold_under_another_name_fails_the_start_even_if_another_state_takes_its_event(Type state, string method) =>
         WithState(state).AddAggregate<Account>().AssertRefused(method, "never called");
 
-    [Theory, InlineData(typeof(WithHelpers)), InlineData(typeof(Dynamic))]
+    [Theory, InlineData(typeof(WithHelpers)), InlineData(typeof(Dynamic)), InlineData(typeof(Reflecting)), InlineData(typeof(Switching))]
     public void State_may_have_helpers_that_take_events(Type state) => WithState(state).AssertAccepted();
 
     [Fact]
@@ -48,6 +49,8 @@ public sealed class UncalledCodeTests
     [Theory]
     [InlineData(typeof(PrivateValidation), "PrivateValidation.Validate is never called")]
     [InlineData(typeof(MisspelledValidation), "MisspelledValidation.Valdiate is never called")]
+    [InlineData(typeof(Closing), "ClosingRules.Validate is never called")]
+    [InlineData(typeof(Freezing), "Freeze.Validate is never called")]
     [InlineData(typeof(Unmarked), "[DaybookHandler]")]
     [InlineData(typeof(OnInstance), "instance method")]
     [InlineData(typeof(Internal), "not public")]
@@ -56,7 +59,7 @@ public sealed class UncalledCodeTests
         With(handlers).AssertRefused(text);
 
     [Fact]
-    public void Helpers_that_handlers_call_are_accepted() => With(typeof(Calling)).AssertAccepted();
+    public void Helpers_that_handlers_call_are_accepted() => With(typeof(Calling), typeof(Renaming)).AssertAccepted();
 
     [Fact]
     public void Marked_handler_whose_command_has_another_fails_the_start_in_either_order()
@@ -148,6 +151,72 @@ public sealed class UncalledCodeTests
         public Dynamic Apply(object e) => ((dynamic)this).When((dynamic)e);
 
         public Dynamic When(Paid e) => new(Spent + e.Amount);
+    }
+
+    public sealed record RenamedWithFallback(int Spent, string Last)
+    {
+        public static RenamedWithFallback Create(Opened e) => new(0, "");
+
+        public RenamedWithFallback Apply(object e) => this with { Last = e.GetType().Name };
+
+        public RenamedWithFallback When(Paid e) => this with { Spent = Spent + e.Amount };
+    }
+
+    public sealed record Reflecting(int Spent)
+    {
+        public static Reflecting Create(Opened e) => new(0);
+
+        public Reflecting Apply(object e) => Route(this, e);
+
+        public Reflecting When(Paid e) => new(Spent + e.Amount);
+
+        private static T Route<T>(T state, object e) => (T)typeof(T).GetMethods()
+            .Single(method => method.GetParameters().FirstOrDefault()?.ParameterType == e.GetType()).Invoke(state, [e])!;
+    }
+
+    public sealed record Switching(int Spent)
+    {
+        public static Switching Create(Opened e) => new(0);
+
+        public Switching Apply(object e) => e is Paid paid ? new(Spent + paid.Amount) : this;
+
+        public Switching Preview(Paid e) => Apply(e);
+    }
+
+    public sealed record Close(string Account);
+
+    public static class Closing
+    {
+        public static Decision Handle(Close c, Account account) => Decision.Nothing;
+    }
+
+    public static class ClosingRules
+    {
+        public static Decision Validate(Close c, Account account) => Decision.Reject("never");
+    }
+
+    public sealed record Freeze(string Account)
+    {
+        public Decision Validate() => Decision.Reject("never");
+    }
+
+    public static class Freezing
+    {
+        public static Decision Handle(Freeze c, Account account) => Decision.Nothing;
+    }
+
+    public sealed record Rename(string Account);
+
+    public static class Renaming
+    {
+        public static Decision Handle(Rename c, Account account) => RenamingRules.Validate(c, account);
+    }
+
+    public static class RenamingRules
+    {
+        public static Decision Validate(Rename c, Account account) => Decision.Nothing;
+
+        public static IEnumerable<string> Validate(Rename c) => [];
     }
 
     public static class PrivateValidation

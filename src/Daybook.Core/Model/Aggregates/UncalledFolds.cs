@@ -32,12 +32,15 @@ internal static class UncalledFolds
         return returnsState && taken.Where(type => type != state).ToArray() is [var only] && FoldForms.IsFolded(only) ? only : null;
     }
 
-    /// <summary>A fold for a base type may call the method dynamically. Then only a similar name shows the mistake.</summary>
+    /// <summary>A fold for a base type may handle the event, or call the method dynamically. Then only a similar name shows the mistake.
+    /// </summary>
     private static bool IsMissed(AggregateModel aggregate, MethodInfo method, Type @event, string meant)
     {
         if (Spelling.AreSimilar(method.Name, meant) && !aggregate.Parameters.Contains(@event))
             return true;
-        return !EventTypes.DerivedFrom(@event).Append(@event)
-            .Any(type => meant == "Create" ? aggregate.Knows(type) : aggregate.Applies(type));
+        Type[] related = [@event, .. EventTypes.DerivedFrom(@event)];
+        if (!Array.Exists(related, type => meant == "Create" ? aggregate.Knows(type) : aggregate.Applies(type)))
+            return true;
+        return !aggregate.Parameters.Any(@event.IsAssignableFrom) && !FoldDispatch.MayHandle(aggregate.StateType, related, method.Name);
     }
 }

@@ -14,7 +14,10 @@ internal static class Callers
     private static readonly ConditionalWeakTable<Assembly, ILookup<string, MethodBase>> s_called = [];
 
     /// <summary>Whether other code refers to a method, in its own assembly or in that of a type that uses it.</summary>
-    public static bool Exist(MethodInfo method, Type user) => new[] { method.Module.Assembly, user.Assembly }.Distinct()
+    public static bool Exist(MethodInfo method, Type user) => Exist(method, [user.Assembly]);
+
+    /// <summary>Whether other code refers to a method, in its own assembly or in one of some others.</summary>
+    public static bool Exist(MethodInfo method, Assembly[] users) => users.Prepend(method.Module.Assembly).Distinct()
         .SelectMany(assembly => CalledIn(assembly, method.Name))
         .Any(called => called.HasSameMetadataDefinitionAs(method) || called.HasSameMetadataDefinitionAs(method.GetBaseDefinition())
             || (called.DeclaringType is { IsInterface: true } face && method.IsVirtual && face.IsAssignableFrom(method.DeclaringType)));

@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Core.Model;
 
 /// <summary>The copies of mutable states that the handler on this thread was given. A change to one is lost unless an event records it.
@@ -28,45 +30,47 @@ internal static class HandlerCopies
         return state;
     }
 
-    /// <summary>Fails an accepted decision whose handler has changed the state of an aggregate that gets no event.</summary>
+    /// <summary>Fails an accepted decision whose handler has changed the state of an aggregate that takes no event.</summary>
+    /// <param name="targets">The aggregates that are locked.</param>
+    /// <param name="states">Their states.</param>
+    /// <param name="writes">What the decision writes.</param>
+    /// <param name="unchanged">The streams among those writes whose states take none of the events.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.HandlerFailed"/>.</exception>
-    public static void Check(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, HashSet<StreamId> written)
+    public static void Check(
+        ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, List<StreamWrite> writes, List<StreamId> unchanged)
     {
-        if (t_copies is null)
+        if (t_copies is not [_, ..] || writes.Count - unchanged.Count == targets.Length)
             return;
-        var unwritten = new Dictionary<object, StreamId>(ReferenceEqualityComparer.Instance);
+        var changed = writes.Select(static write => write.Stream).ToHashSet();
+        changed.ExceptWith(unchanged);
+        var others = new Dictionary<object, StreamId>(ReferenceEqualityComparer.Instance);
         for (var i = 0; i < targets.Length; i++)
         {
-            if (states[i].State is { } kept && !written.Contains(targets[i].Stream))
-                unwritten[kept] = targets[i].Stream;
+            if (states[i].State is { } kept && !changed.Contains(targets[i].Stream))
+                others[kept] = targets[i].Stream;
         }
         foreach (var (model, kept, copy) in t_copies)
         {
-            if (unwritten.TryGetValue(kept, out var stream) && IsChanged(model, kept, copy))
+            if (others.TryGetValue(kept, out var stream) && IsChanged(model, kept, copy))
                 throw new DaybookException(ErrorCode.HandlerFailed,
                     $"The handler has changed the '{model.StateType}' of '{stream}', but emits no event for it, so the change would be " +
                     "lost. Emit an event and change the state in Apply. If the member is only a cache, mark it with [JsonIgnore].");
         }
     }
 
-    /// <summary>Compares stored forms, which leave out caches and queues of pending events that have <c>[JsonIgnore]</c>.</summary>
     private static bool IsChanged(AggregateModel model, object kept, object copy)
     {
         if (model.Queues is { AreStored: true })
             return false; // a handler may empty such a queue
         try
         {
-            var form = model.Form;
-            var original = form.Open(kept)!;
-            if (form.Serialized(original).SequenceEqual(form.Serialized(copy)))
-                return false;
-            // The first pass has filled the caches of getters on both sides. A serializer may also salt what it writes.
-            var expected = form.Serialized(original);
-            return !expected.SequenceEqual(form.Serialized(copy)) && expected.SequenceEqual(form.Serialized(original));
+            return model.Form.IsChanged(kept, copy);
         }
-        catch (Exception e) when (e is not OutOfMemoryException) // a state need not be storable
+        catch (Exception e) when (e is not OutOfMemoryException) // code of the application
         {
-            return false;
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"The handler may have changed its '{model.StateType}' without emitting an event for it. The state cannot be compared " +
+                $"with the original: {ExceptionText.Of(e)}", e);
         }
     }
 }

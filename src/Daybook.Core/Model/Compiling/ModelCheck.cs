@@ -51,6 +51,8 @@ internal sealed class ModelCheck(BookModelBuilder model, IReadOnlyDictionary<Typ
             model.Mistakes.AddRange(UncalledFolds.Findings(aggregate));
             model.Mistakes.AddRange(StaticTemplates.Findings(aggregate.StateType, handlers));
         }
+        foreach (var command in model.Bindings.Where(command => command.Method is not null))
+            model.Mistakes.AddRange(StrayValidations.Findings(command, model.Unregistered.Scanned));
         model.Mistakes.AddRange(model.Skipped.Findings(model.Bindings.ToDictionary(each => each.CommandType), model.IsPartial));
     }
 

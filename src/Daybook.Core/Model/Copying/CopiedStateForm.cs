@@ -16,7 +16,9 @@ internal sealed class CopiedStateForm : StateForm
 {
     private readonly StateCopier _copier;
     private readonly StateComparison _comparison;
+    private readonly StateComparison _changes;
     private readonly StaticRestorer? _statics;
+    private readonly LazyCaches _caches;
     private readonly bool _alwaysReadsBack;
     private readonly Action<string> _report;
     private int _isReported;
@@ -30,7 +32,9 @@ internal sealed class CopiedStateForm : StateForm
         var parts = DeclaredParts.Of(type);
         _copier = new(type);
         _comparison = new(type, static _ => false);
+        _changes = new(type, static field => ValueComparison.IsLeftOut(field) || field.FieldType.Name == typeof(Lazy<>).Name);
         _statics = StaticRestorer.Of(type, parts);
+        _caches = new(type, _copier);
         _alwaysReadsBack = (serializer as JsonEventSerializer)?.Options.ContractOf(type) is { } contract && HasOnlyPlainValues(contract);
         _report = report;
         HasSuspectSnapshots = _statics is not null || parts.Exists(part => CodeOrigin.DefinitionOf(part) == typeof(ICollection<>));
@@ -52,6 +56,27 @@ internal sealed class CopiedStateForm : StateForm
         isNew || _copier.PlanOf(state.GetType()).Statics?.Contains(state) == true ? _copier.Copy(state) : state;
 
     public override object ToChange(object state) => IsMutable(state) ? state : ShallowCopy.Of(state);
+
+    /// <remarks>Equal stored forms prove nothing for a state that cannot be stored, and different ones may differ in caches.</remarks>
+    public override bool IsChanged(object kept, object copy)
+    {
+        var original = Open(kept)!;
+        try
+        {
+            if (AreStoredAlike(original, copy) && IsStored)
+                return false;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // A state need not be storable. Its fields decide.
+        }
+        if (_changes.HaveEqualContents(original, copy))
+            return false;
+        var changed = _copier.Copy(copy);
+        _caches.Fill(changed);
+        _caches.Fill(original);
+        return !_changes.HaveEqualContents(original, changed);
+    }
 
     public override object ReadKept(ReadOnlyMemory<byte> bytes, bool isVerified = true) => Keep(Restore(bytes.Span, isVerified))!;
 

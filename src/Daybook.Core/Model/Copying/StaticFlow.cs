@@ -6,7 +6,7 @@ namespace Daybook.Core.Model;
 
 /// <summary>
 /// Follows the mutable objects of static fields through the IL of the application, to find those that a state holds and that code
-/// changes. A value is represented by the static field that it comes from or is a part of, and any other by null.
+/// changes.
 /// </summary>
 /// <param name="origin">Tells which methods are followed.</param>
 /// <param name="parts">The state and the types that it is made of.</param>
@@ -30,10 +30,11 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
     ];
 
     private readonly ImmutableTypes _immutable = new();
-    private readonly Dictionary<FieldInfo, FieldInfo> _held = [];
+    private readonly ObjectGroups _groups = new();
 
-    /// <summary>The static fields whose objects are put into a collection of the state, by the type of that collection.</summary>
-    private readonly Dictionary<Type, FieldInfo> _contained = [];
+    /// <summary>The static fields whose objects are put into a field, or into a collection of the state, with the place of its owner.
+    /// </summary>
+    private readonly HashSet<(MemberInfo Holder, object? Owner, FieldInfo Source)> _held = [];
     private readonly HashSet<FieldInfo> _stored = [];
     private readonly HashSet<FieldInfo> _changed = [];
     private readonly Dictionary<Assembly, bool> _isFollowed = [];
@@ -42,36 +43,38 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
     private readonly HashSet<FieldInfo> _replaced = [];
 
     /// <summary>The results of the calls under the current root method.</summary>
-    private readonly Dictionary<(MethodBase Method, string Arguments), FieldInfo?> _results = [];
+    private readonly Dictionary<(MethodBase Method, string Arguments), Value> _results = [];
 
     /// <summary>The static fields whose objects are stored in a state, and changed.</summary>
     public IEnumerable<FieldInfo> ChangedBy(MethodBase[] roots)
     {
         foreach (var root in roots)
             _isFollowed[root.Module.Assembly] = true;
-        for (var known = -1; known < _held.Count + _contained.Count;)
+        for (var known = -1; known < _held.Count + _groups.Joins;)
         {
-            known = _held.Count + _contained.Count;
+            known = _held.Count + _groups.Joins;
             foreach (var root in roots)
             {
                 _replaced.Clear();
                 _results.Clear();
-                Run(root, new FieldInfo?[root.GetParameters().Length + (root.IsStatic ? 0 : 1)], depth: 0);
+                Run(root, new Value[root.GetParameters().Length + (root.IsStatic ? 0 : 1)], depth: 0);
             }
         }
         return _stored.Intersect(_changed);
     }
 
-    private static FieldInfo?[] Pop(List<FieldInfo?> stack, int count)
+    private static Value[] Pop(List<Value> stack, int count)
     {
         var held = Math.Min(count, stack.Count); // a catch block begins with a value that no instruction has pushed
-        FieldInfo?[] taken = [.. new FieldInfo?[count - held], .. stack.TakeLast(held)];
+        Value[] taken = [.. new Value[count - held], .. stack.TakeLast(held)];
         stack.RemoveRange(stack.Count - held, held);
         return taken;
     }
 
-    private static List<FieldInfo?> Merge(List<FieldInfo?> one, List<FieldInfo?> other) =>
-        one.Count < other.Count ? Merge(other, one) : [.. one.Select((value, i) => value ?? other.ElementAtOrDefault(i))];
+    private List<Value> Merge(List<Value> one, List<Value> other) =>
+        one.Count < other.Count ? Merge(other, one) : [.. one.Select((value, i) => Merge(value, other.ElementAtOrDefault(i)))];
+
+    private Value Merge(Value one, Value other) => new(one.Source ?? other.Source, _groups.Join(one.Place, other.Place));
 
     /// <summary>A signed library, such as Noda Time, is not the application's. What it changes in its own static objects is a cache.
     /// </summary>
@@ -86,13 +89,13 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
 
     /// <summary>Runs the instructions of a method once, in their order.</summary>
     /// <returns>Its result.</returns>
-    private FieldInfo? Run(MethodBase method, FieldInfo?[] arguments, int depth)
+    private Value Run(MethodBase method, Value[] arguments, int depth)
     {
-        var key = (method, string.Join(',', arguments.Select(each => each?.MetadataToken)));
-        if (depth > MostDepth || (!method.IsSpecialName && !_results.TryAdd(key, null)))
+        var key = (method, string.Join(',', arguments.Select(each => (each.Source?.MetadataToken, each.Place?.GetHashCode()))));
+        if (depth > MostDepth || (!method.IsSpecialName && !_results.TryAdd(key, default)))
             return _results.GetValueOrDefault(key);
         var frame = new Frame(method, arguments, depth);
-        Dictionary<int, List<FieldInfo?>> branches = [];
+        Dictionary<int, List<Value>> branches = [];
         try
         {
             foreach (var each in CodeReader.Read(method))
@@ -121,87 +124,109 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
         var stack = frame.Stack;
         if (each.Code is ILOpCode.Call or ILOpCode.Callvirt or ILOpCode.Newobj)
         {
-            Call(frame, (MethodBase)CodeReader.Resolve(frame.Method, each), creates: each.Code == ILOpCode.Newobj);
+            object? created = each.Code == ILOpCode.Newobj ? (frame.Method, each.Offset) : null;
+            Call(frame, (MethodBase)CodeReader.Resolve(frame.Method, each), created);
             return;
         }
         var taken = Pop(stack, each.Code == ILOpCode.Ret ? stack.Count : CodeReader.CountOf(code.StackBehaviourPop));
-        FieldInfo? value = null;
+        Value value = default;
         if (each.Code is ILOpCode.Ldsfld or ILOpCode.Ldfld or ILOpCode.Ldflda or ILOpCode.Stfld)
             value = UseField(frame, (FieldInfo)CodeReader.Resolve(frame.Method, each), each.Code, taken);
         else if (each.Code == ILOpCode.Ret)
-            frame.Result ??= taken.LastOrDefault();
+            frame.Result = Merge(frame.Result, taken.LastOrDefault());
         else if (name.StartsWith("ldarg", StringComparison.Ordinal))
             value = frame.Arguments.ElementAtOrDefault(index);
         else if (name.StartsWith("ldloc", StringComparison.Ordinal))
             value = frame.Locals.GetValueOrDefault(index);
         else if (name.StartsWith("stloc", StringComparison.Ordinal))
-            frame.Locals[index] = taken[0] ?? (frame.IsBranched ? frame.Locals.GetValueOrDefault(index) : null);
+            frame.Locals[index] = frame.IsBranched ? Merge(taken[0], frame.Locals.GetValueOrDefault(index)) : taken[0];
         else if (name.StartsWith("stelem", StringComparison.Ordinal) || name.StartsWith("stind", StringComparison.Ordinal))
-            Change(frame, taken[0]);
-        else if (each.Code is ILOpCode.Dup or ILOpCode.Castclass or ILOpCode.Isinst or ILOpCode.Ldelem_ref or ILOpCode.Ldelema)
+            Change(frame, taken[0].Source);
+        else if (each.Code is ILOpCode.Dup or ILOpCode.Castclass or ILOpCode.Isinst)
             value = taken[0];
+        else if (each.Code is ILOpCode.Ldelem_ref or ILOpCode.Ldelema)
+            value = taken[0] with { Place = ObjectGroups.Anywhere };
         stack.AddRange(Enumerable.Repeat(value, CodeReader.CountOf(code.StackBehaviourPush)));
     }
 
-    private FieldInfo? UseField(Frame frame, FieldInfo field, ILOpCode code, FieldInfo?[] taken)
+    private Value UseField(Frame frame, FieldInfo field, ILOpCode code, Value[] taken)
     {
         field = field.ReflectedType == field.DeclaringType ? field : field.DeclaringType!.GetField(field.Name, CodeDigest.Declared)!;
         if (code == ILOpCode.Stfld)
         {
-            Change(frame, taken[0]);
-            if (taken[1] is not { } source)
+            Change(frame, taken[0].Source);
+            _groups.Join(field, taken[1].Place);
+            if (taken[1].Source is not { } source)
             {
                 _replaced.Add(field);
-                return null;
+                return default;
             }
-            _held.TryAdd(field, source);
+            _held.Add((field, taken[0].Place, source));
             _replaced.Remove(field);
             _stored.UnionWith(parts.Any(field.DeclaringType!.IsAssignableFrom) ? [source] : []);
-            return null;
+            return default;
         }
         if (_immutable.NeedsNoCopy(field.FieldType))
-            return null;
+            return default;
         if (code == ILOpCode.Ldsfld)
-            return IsFollowed(field.DeclaringType) && !CodeOrigin.HasGeneratedName(field.DeclaringType!) ? field : null;
-        return taken[0] ?? (_replaced.Contains(field) ? null : _held.GetValueOrDefault(field));
+            return new(IsFollowed(field.DeclaringType) && !CodeOrigin.HasGeneratedName(field.DeclaringType!) ? field : null, field);
+        return new(taken[0].Source ?? (_replaced.Contains(field) ? null : HeldIn(field, taken[0])), field);
     }
 
-    private void Call(Frame frame, MethodBase called, bool creates)
+    private FieldInfo? HeldIn(MemberInfo holder, Value owner) =>
+        _held.FirstOrDefault(each => each.Holder == holder && _groups.MayBeSame(each.Owner, owner.Place)).Source;
+
+    /// <param name="frame">The caller.</param>
+    /// <param name="called">A method or a constructor.</param>
+    /// <param name="created">The place of the new object; null if the call creates none.</param>
+    private void Call(Frame frame, MethodBase called, object? created)
     {
-        var taken = Pop(frame.Stack, called.GetParameters().Length + (called.IsStatic || creates ? 0 : 1));
-        var returned = creates ? called.DeclaringType! : (called as MethodInfo)?.ReturnType ?? typeof(void);
-        FieldInfo? result = null;
+        var taken = Pop(frame.Stack, called.GetParameters().Length + (called.IsStatic || created is not null ? 0 : 1));
+        var returned = created is not null ? called.DeclaringType! : (called as MethodInfo)?.ReturnType ?? typeof(void);
+        var result = new Value(null, created);
         if (IsFollowed(called.DeclaringType))
         {
-            foreach (var method in ImplementationsOf(called, isOfStatic: taken is [not null, ..]))
-                result = Run(method, creates ? [null, .. taken] : taken, frame.Depth + 1) ?? result;
+            taken = created is null ? taken : [result, .. taken];
+            foreach (var method in ImplementationsOf(called, isOfStatic: taken is [{ Source: not null }, ..]))
+                result = Merge(Run(method, taken, frame.Depth + 1), result);
         }
-        else if (!creates && taken is [{ } target, ..])
+        else if (created is not null)
         {
-            var isMutable = !called.IsStatic && called.DeclaringType!.Namespace != "System.Collections.Immutable";
-            if (isMutable && Array.Exists(s_changing, name => called.Name.StartsWith(name, StringComparison.Ordinal)))
-                Change(frame, target);
-            var isPart = s_parts.Contains(called.Name);
-            result = isPart && !_immutable.NeedsNoCopy(returned) ? target : null;
+            Array.ForEach(taken, argument => _groups.Join(created, argument.Place)); // a collection may take over the items of another
         }
-        else if (!creates && !called.IsStatic && parts.Contains(called.DeclaringType!))
+        else
         {
-            result = UseCollection(called, taken, returned);
+            var part = CallLibrary(frame, called, taken);
+            result = returned == typeof(void) || _immutable.NeedsNoCopy(returned) ? default : new(part, ObjectGroups.Anywhere);
         }
         if (returned != typeof(void))
             frame.Stack.Add(result);
     }
 
-    /// <summary>A call on a collection that the state owns, but whose items may be static objects.</summary>
-    private FieldInfo? UseCollection(MethodBase called, FieldInfo?[] taken, Type returned)
+    /// <summary>A call on a static object, or on a collection that the state owns, but whose items may be static objects.</summary>
+    /// <returns>The static field that its result is a part of.</returns>
+    private FieldInfo? CallLibrary(Frame frame, MethodBase called, Value[] taken)
     {
         var collection = called.DeclaringType!;
-        if (called.Name is "Add" or "TryAdd" or "Insert" or "Push" or "Enqueue" or "set_Item" && taken[^1] is { } item)
+        var changes = !called.IsStatic && collection.Namespace != "System.Collections.Immutable"
+            && Array.Exists(s_changing, name => called.Name.StartsWith(name, StringComparison.Ordinal));
+        if (taken is [{ Source: { } target }, ..])
         {
-            _contained.TryAdd(collection, item);
+            Change(frame, changes ? target : null);
+            return s_parts.Contains(called.Name) ? target : null;
+        }
+        if (called.IsStatic || !parts.Contains(collection))
+            return null;
+        if (called.Name is "Add" or "TryAdd" or "Insert" or "Push" or "Enqueue" or "set_Item" && taken[^1].Source is { } item)
+        {
+            _held.Add((collection, taken[0].Place, item));
             _stored.Add(item);
         }
-        return s_parts.Contains(called.Name) && !_immutable.NeedsNoCopy(returned) ? _contained.GetValueOrDefault(collection) : null;
+        else if (changes && called.Name.EndsWith("Range", StringComparison.Ordinal))
+        {
+            _groups.Join(taken[0].Place, taken[^1].Place);
+        }
+        return s_parts.Contains(called.Name) ? HeldIn(collection, taken[0]) : null;
     }
 
     private static IEnumerable<MethodBase> ImplementationsOf(MethodBase called, bool isOfStatic) => !called.IsAbstract || !isOfStatic
@@ -218,13 +243,17 @@ internal sealed class StaticFlow(CodeOrigin origin, HashSet<Type> parts)
             _changed.Add(source);
     }
 
-    private sealed record Frame(MethodBase Method, FieldInfo?[] Arguments, int Depth)
+    /// <param name="Source">The static field that the value comes from or is a part of; null for any other.</param>
+    /// <param name="Place">See <see cref="ObjectGroups"/>.</param>
+    private readonly record struct Value(FieldInfo? Source, object? Place);
+
+    private sealed record Frame(MethodBase Method, Value[] Arguments, int Depth)
     {
-        public List<FieldInfo?> Stack { get; set; } = [];
+        public List<Value> Stack { get; set; } = [];
 
-        public Dictionary<int, FieldInfo?> Locals { get; } = [];
+        public Dictionary<int, Value> Locals { get; } = [];
 
-        public FieldInfo? Result { get; set; }
+        public Value Result { get; set; }
 
         /// <summary>Whether the current instruction may be skipped.</summary>
         public bool IsBranched { get; set; }

@@ -27,7 +27,7 @@ internal sealed class ScopedServices(IServiceProvider one, IServiceProvider othe
         try
         {
             var search = new ScopedServices(one.ServiceProvider, other.ServiceProvider);
-            return search.InConstructorsOf(type) ?? search.Find(type, key: null);
+            return search.InConstructorsOf(type) ?? search.Find(type, key: null) ?? CreatedIn(one.ServiceProvider);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -39,6 +39,13 @@ internal sealed class ScopedServices(IServiceProvider one, IServiceProvider othe
             _ = OwnedObjects.ReleaseAsync(other, logger);
         }
     }
+
+    /// <summary>A scoped service that a factory has asked for. Microsoft's container has no public way to show that, so this reads the
+    /// table of its scope. Other containers yield null.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the property, only constructors are checked.")]
+    private static Type? CreatedIn(IServiceProvider scope) =>
+        (scope.GetType().GetProperty("ResolvedServices", BindingFlags.NonPublic | BindingFlags.Instance)?.GetValue(scope) as IDictionary)
+        ?.Values.OfType<object>().FirstOrDefault(service => service is not Array)?.GetType();
 
     private static object[] Resolve(IServiceProvider scope, Type type, object? key) =>
         (key is null ? scope.GetService(type) : (scope as IKeyedServiceProvider)?.GetKeyedService(type, key)) switch

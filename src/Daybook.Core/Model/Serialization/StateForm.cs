@@ -55,6 +55,14 @@ internal class StateForm(Type type, IEventSerializer? serializer)
     /// <summary>A state in a fold whose own members may be set.</summary>
     public virtual object ToChange(object state) => ShallowCopy.Of(state);
 
+    /// <summary>Whether a copy that <see cref="Open"/> has returned was changed since. Caches do not count.</summary>
+    /// <remarks>It throws what the serializer throws.</remarks>
+    public virtual bool IsChanged(object kept, object copy)
+    {
+        var original = Open(kept)!;
+        return !AreStoredAlike(original, copy) && Serialized(original).SequenceEqual(Serialized(original)); // it may be salted
+    }
+
     /// <summary>Writes a kept state so that it can be read in place of its events.</summary>
     /// <exception cref="DaybookException">It cannot be written, or does not read back as an equal state.</exception>
     public virtual void Write(object kept, IBufferWriter<byte> destination) => WriteUnchecked(kept, destination);
@@ -153,6 +161,10 @@ internal class StateForm(Type type, IEventSerializer? serializer)
 
     /// <summary>The object of a kept state, which must not be changed.</summary>
     protected virtual object? ObjectOf(object? kept) => kept;
+
+    /// <summary>A first pass may fill the caches of getters, so a difference counts only in the second.</summary>
+    protected bool AreStoredAlike(object one, object other) =>
+        Serialized(one).SequenceEqual(Serialized(other)) || Serialized(one).SequenceEqual(Serialized(other));
 
     protected DaybookException CannotStore(string? why) =>
         new(ErrorCode.HandlerFailed, $"A state of type '{type}' cannot be stored. {why}");

@@ -220,8 +220,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
                 Widen(request, NeededWithinLimit(targets, lookup), isShared);
             else if (verdict.Kind == VerdictKind.Accepted && targets.Length > context.Limits.MaxStreams && targets[^1].IsTag)
                 NeededWithinLimit(targets, lookup);
-            if (verdict.Kind == VerdictKind.Accepted && request.Binding is { GetsCopies: true } && verdict.Writes.Count != targets.Length)
-                HandlerCopies.Check(targets, states, [.. verdict.Writes.Select(static write => write.Stream)]);
+            if (verdict.Kind == VerdictKind.Accepted && request.Binding is { GetsCopies: true })
+                HandlerCopies.Check(targets, states, verdict.Writes, _plan.Unchanged);
             return verdict;
         }
         catch (ValueRejectedException e)

@@ -43,6 +43,9 @@ internal sealed class DecisionPlan
     /// <inheritdoc cref="EventRouting.Routed"/>
     public IReadOnlyList<RoutedEvent> Routed => _routing.Routed;
 
+    /// <inheritdoc cref="EventFolder.Unchanged"/>
+    public List<StreamId> Unchanged => _folder.Unchanged;
+
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
     {

@@ -11,12 +11,16 @@ internal sealed class EventFolder(bool checks)
     private long _time;
     private EventMetadata? _metadata;
 
+    /// <summary>The streams of the current command that get only timers, or events that their states do not take.</summary>
+    public List<StreamId> Unchanged { get; } = [];
+
     /// <summary>Names the command whose events follow, and its time in UTC ticks; null for none.</summary>
     public void Begin(WriteRequest? request, long time)
     {
         _request = request;
         _time = time;
         _metadata = null;
+        Unchanged.Clear();
     }
 
     /// <param name="target">The aggregate.</param>
@@ -28,6 +32,7 @@ internal sealed class EventFolder(bool checks)
         var mayBeDeleted = target.Model.Conventions is { Deletions: not null } or { Fallback: not null };
         var isKnown = version == 0 || state is not null || mayBeDeleted;
         var isCreated = false;
+        var isChanged = false;
         List<(int Index, object Command)>? timers = null;
         for (var i = 0; i < events.Count; i++)
         {
@@ -36,6 +41,7 @@ internal sealed class EventFolder(bool checks)
             var earlier = state;
             var isOwn = events[i] is not (TaggedEvent or EventData);
             var isFolded = isKnown && Fold(target, ref state, events[i], emitted, context, isPrivate: state != before.State);
+            isChanged |= isFolded && events[i] is not (ScheduledCommand or CancelledCommand);
             if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
                 (timers ??= []).Add((i, timer.Command));
             events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
@@ -45,6 +51,8 @@ internal sealed class EventFolder(bool checks)
             if (!isFolded) // after sealing, whose rejection of a value takes precedence
                 CheckUnfolded(target, emitted, isOwn, ref isCreated);
         }
+        if (!isChanged)
+            Unchanged.Add(target.Stream);
         if (timers is not null)
             target.Model.Codec.Transform.SealCommands(events, timers, target.Stream);
         return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
