@@ -116,8 +116,7 @@ public interface IEventStore
     /// <remarks>The streams are listed partition by partition.</remarks>
     /// <param name="category">The part of their names before the first <c>/</c>.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: a partition has no owner, or got another one meanwhile in a
-    /// book below level 0.3.0; list them again.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: a partition has no owner; list them again.</exception>
     IAsyncEnumerable<StreamSummary> StreamsAsync(string category, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the book's current end position. Subscribe from it to receive only new events.</summary>

@@ -12,8 +12,7 @@ namespace Daybook.Projections.Queries;
 /// <param name="document">The document type.</param>
 /// <param name="plan">The query as it was written.</param>
 /// <param name="runsInSink">Whether the sink gets the values.</param>
-/// <param name="tenantPrefix">The prefix of the tenant that the query is limited to; empty for none. Its cursors fit no other tenant.
-/// It also takes those without a tenant, which 0.2.0 issued in every scope.</param>
+/// <param name="tenantPrefix">The prefix of the tenant that the query is limited to; empty for none. Its cursors fit no other.</param>
 internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink, string tenantPrefix = "")
 {
     private const byte Format = 1;
@@ -25,7 +24,7 @@ internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink
         var content = Bytes(writer =>
         {
             writer.Write(position.Shortened.Values.Any(text => text.Shared > 0) ? SharingFormat : Format);
-            writer.Write(QueryHash(tenantPrefix));
+            writer.Write(QueryHash());
             writer.Write(position.Key);
             foreach (var value in position.Values)
                 WriteValue(writer, value);
@@ -46,8 +45,7 @@ internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink
                 || !bytes.AsSpan().EndsWith(Hash(bytes[..^HashLength])))
                 throw Damaged();
             using var reader = new BinaryReader(new MemoryStream(bytes[1..^HashLength]));
-            var query = reader.ReadBytes(HashLength).AsSpan();
-            if (!query.SequenceEqual(QueryHash(tenantPrefix)) && !query.SequenceEqual(QueryHash("")))
+            if (!reader.ReadBytes(HashLength).AsSpan().SequenceEqual(QueryHash()))
             {
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     "The cursor belongs to a query with other conditions or another order, or to another tenant. Request the first " +
@@ -84,10 +82,10 @@ internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink
     }
 
     /// <summary>Leaves out the bounds of ranges, which may move between two pages, as the current time does.</summary>
-    private byte[] QueryHash(string tenant) => Hash(Bytes(writer =>
+    private byte[] QueryHash() => Hash(Bytes(writer =>
     {
         writer.Write(document.Name);
-        writer.Write(tenant.Length == 0 ? plan.KeyPrefix ?? "" : $"{tenant}\0{plan.KeyPrefix}");
+        writer.Write(tenantPrefix.Length == 0 ? plan.KeyPrefix ?? "" : $"{tenantPrefix}\0{plan.KeyPrefix}");
         writer.Write(plan.Filters.Count);
         foreach (var filter in plan.Filters)
         {

@@ -34,7 +34,7 @@ internal sealed class BookExport(BookOperations book, bool withCopies, Func<Part
         {
             foreach (var recorded in record.Where(matches))
             {
-                var line = order.IsKnown ? EventJson.WithPlace(recorded) : EventJson.Of(recorded);
+                var line = exported is not null ? EventJson.WithPlace(recorded) : EventJson.Of(recorded);
                 if (exported is not null)
                     line = await WithTransactionAsync(census, order, line, recorded.Position, record.Count, cancellationToken)
                         .ConfigureAwait(false);
@@ -63,7 +63,7 @@ internal sealed class BookExport(BookOperations book, bool withCopies, Func<Part
         yield return record;
     }
 
-    /// <returns>Null for a node of an earlier release, and for a client of silos.</returns>
+    /// <returns>Null for a client of silos.</returns>
     private async Task<ExportedBook?> DescribeAsync(Action<string> warn, CancellationToken cancellationToken)
     {
         try
@@ -98,7 +98,7 @@ internal sealed class BookExport(BookOperations book, bool withCopies, Func<Part
         if (current.Page.Next <= at.Offset.Value)
             return line; // the owner has served a record that the ledgers do not show yet
         var share = current.Shares.GetValueOrDefault(at.Offset.Value);
-        return census.WithTransaction(order.IsKnown ? order.WithOrder(line, share) : line, share, inRecord);
+        return census.WithTransaction(order.WithOrder(line, share), share, inRecord);
     }
 
     private async ValueTask<string?> TimerOfAsync(RecordedEvent scheduled)

@@ -16,9 +16,6 @@ internal sealed class ExportOrder : IDisposable
     private readonly Dictionary<int, (long Steps, long CopiedEnd)> _journals = [];
     private (Position At, int Lines) _record;
 
-    /// <summary>False if the pages come from a node of an earlier release.</summary>
-    public bool IsKnown => _journals.Count > 0;
-
     public void Add(PartitionId partition, SharePage page)
     {
         foreach (var share in page.Shares.Where(share => share.IsPrepared || share.Order is not null))
@@ -30,8 +27,6 @@ internal sealed class ExportOrder : IDisposable
                 NextRank = commit.NextRank + share.Events + share.Copies,
             };
         }
-        if (page.Unnumbered is null)
-            return;
         var (count, copiedEnd) = _journals.GetValueOrDefault(partition.Value);
         foreach (var step in page.Unnumbered)
             At(_steps, partition.Value, count++) = step;
@@ -60,7 +55,7 @@ internal sealed class ExportOrder : IDisposable
     {
         var at = new Position(new PartitionId(line.Partition), new JournalOffset(line.Offset));
         _record = (at, _record.At == at ? _record.Lines + 1 : 1);
-        if (IsKnown && !OrderKey.SequenceIn(line.Order).IsStored && At(_ticks, line.Partition, line.Offset) is > 0 and var ticks)
+        if (!OrderKey.SequenceIn(line.Order).IsStored && At(_ticks, line.Partition, line.Offset) is > 0 and var ticks)
             line = line with { Order = new OrderKey(new(0, ticks), at).ToString() };
         if (share?.Coordinator is null)
             return line with { Rank = line.Rank ?? _record.Lines - 1 };

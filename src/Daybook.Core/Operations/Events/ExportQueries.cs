@@ -34,8 +34,8 @@ internal sealed record SharePage(IReadOnlyList<RecordShare> Shares, long Next, b
 {
     private const int Records = 10_000;
 
-    /// <summary>The records without numbers; null from a node of an earlier release, which knows no order.</summary>
-    public IReadOnlyList<UnnumberedStep>? Unnumbered { get; init; }
+    /// <summary>The records without numbers.</summary>
+    public IReadOnlyList<UnnumberedStep> Unnumbered { get; set; } = [];
 
     /// <inheritdoc cref="JournalExtent.CopiedEnd"/>
     public long CopiedEnd { get; init; }

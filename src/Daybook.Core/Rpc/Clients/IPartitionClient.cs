@@ -99,7 +99,7 @@ internal interface IPartitionClient : ISubscriptionRecords
 internal sealed record DecidedTransaction(TransactionId Id, IReadOnlyList<PartitionId> Participants);
 
 /// <summary>Some streams of a partition.</summary>
-/// <param name="Epoch">The owner that has listed them. Below level 0.3.0, another one has them in another order.</param>
+/// <param name="Epoch">The owner that has listed them.</param>
 /// <param name="Streams">The streams.</param>
 /// <param name="Next">Where the next page begins; the default when there is none.</param>
 internal sealed record StreamPage(Epoch Epoch, IReadOnlyList<StreamSummary> Streams, ListCursor Next);

@@ -6,7 +6,6 @@ namespace Daybook.Core.Rpc;
 internal static class PartitionReads
 {
     /// <summary>The streams whose names have a prefix, partition by partition.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: below level 0.3.0, an owner has changed meanwhile.</exception>
     public static async IAsyncEnumerable<StreamSummary> StreamsAsync(
         this IPartitionClient partitions, string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -14,12 +13,8 @@ internal static class PartitionReads
         {
             for (StreamPage? page = null; page is null || page.Next != default;)
             {
-                var owner = page is { Next.After: null } ? page.Epoch : default(Epoch?);
                 page = await partitions.ListStreamsAsync(partition, prefix, page?.Next ?? default, cancellationToken)
                     .ConfigureAwait(false);
-                if (owner is not null && page.Epoch != owner)
-                    throw new DaybookException(ErrorCode.NotOwner,
-                        $"Partition {partition} changed owner while its streams were being listed; list them again.");
                 foreach (var stream in page.Streams)
                     yield return stream;
             }

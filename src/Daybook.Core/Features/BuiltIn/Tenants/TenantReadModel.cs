@@ -8,8 +8,8 @@ namespace Daybook.Core.Features;
 /// <summary>The documents of one tenant. It does not hand out the sink's read model, which has those of all tenants.</summary>
 /// <param name="all">The sink's read model.</param>
 /// <param name="scope">The tenant.</param>
-/// <param name="acceptsStoredKeys">Whether a call whose key starts with the tenant's own prefix works with stored keys. Programs written
-/// for 0.2.0 add the prefix themselves when they use an injected read model.</param>
+/// <param name="acceptsStoredKeys">Whether a call whose key starts with the tenant's own prefix works with stored keys. Services that follow
+/// the current tenant accept those.</param>
 internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, TenantScope scope, bool acceptsStoredKeys)
     : IQueryableReadModel<TDocument>, IRemoteReadModel<TDocument>
     where TDocument : class
