@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
 
@@ -79,18 +80,8 @@ internal sealed class MemberStore(Func<CancellationToken, Task<ICoordinator>> op
             var record = await coordinator.ReadAsync(MemberList.Key, cancellationToken).ConfigureAwait(false);
             if (change(ListIn(record))?.ToBytes() is not { } bytes)
                 return false;
-            try
-            {
-                if (record is null)
-                    await coordinator.CreateAsync(MemberList.Key, bytes, cancellationToken).ConfigureAwait(false);
-                else
-                    await coordinator.UpdateAsync(MemberList.Key, bytes, record.Version, cancellationToken).ConfigureAwait(false);
-                return true;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                // Perhaps only a heartbeat came in between; the change decides again.
-            }
+            if (await coordinator.TryPutAsync(MemberList.Key, bytes, record?.Version, cancellationToken).ConfigureAwait(false) is not null)
+                return true; // otherwise perhaps only a heartbeat came in between, so the change decides again
         }
     }
 

@@ -58,8 +58,8 @@ internal sealed class LetterStore(ICoordinator coordinator)
     public async ValueTask CreateAsync(LetterKey key, LetterRecord letter, IReadOnlyList<string> parts, CancellationToken cancellationToken)
     {
         for (var number = 1; number < parts.Count; number++)
-            await EnsureAsync(key.Part(number), LetterPart.ToBytes(parts[number]), cancellationToken).ConfigureAwait(false);
-        await EnsureAsync(key.Head, letter.ToBytes(), cancellationToken).ConfigureAwait(false);
+            await coordinator.TryWriteAsync(key.Part(number), LetterPart.ToBytes(parts[number]), null, cancellationToken).ConfigureAwait(false);
+        await coordinator.TryWriteAsync(key.Head, letter.ToBytes(), null, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Records a failed replay, unless the letter is gone.</summary>
@@ -99,7 +99,7 @@ internal sealed class LetterStore(ICoordinator coordinator)
 
     /// <summary>Ends a letter, but keeps its records for a restore to a time before the replay.</summary>
     public ValueTask MarkReplayedAsync(LetterKey key, DateTimeOffset at, CancellationToken cancellationToken) =>
-        EnsureAsync(key.Replayed(at), LetterPart.ToBytes(""), cancellationToken);
+        coordinator.TryWriteAsync(key.Replayed(at), LetterPart.ToBytes(""), null, cancellationToken);
 
     public async ValueTask DeleteAsync(LetterEntry entry, CancellationToken cancellationToken)
     {
@@ -121,17 +121,5 @@ internal sealed class LetterStore(ICoordinator coordinator)
     {
         if (record?.Value.Span.SequenceEqual(value) != true)
             await SettledWrite.WriteAsync(coordinator, key, value, record?.Version, cancellationToken).ConfigureAwait(false);
-    }
-
-    private async ValueTask EnsureAsync(string key, byte[] value, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await SettledWrite.WriteAsync(coordinator, key, value, null, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
-            // An earlier attempt has written it.
-        }
     }
 }

@@ -42,14 +42,7 @@ internal sealed class ChainPages(ICoordinator coordinator, string manifestKey)
     {
         var bytes = page.ToBytes();
         var part = page.Describe(string.Create(CultureInfo.InvariantCulture, $"{epoch.Value}-{HashOf(bytes)}"));
-        try
-        {
-            await SettledWrite.WriteAsync(coordinator, _stem + part.Name, bytes, null, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
-            // An earlier attempt or a rival has stored the same bytes.
-        }
+        await coordinator.TryWriteAsync(_stem + part.Name, bytes, null, cancellationToken).ConfigureAwait(false); // or it has these bytes
         Keep(part, page);
         return part;
     }

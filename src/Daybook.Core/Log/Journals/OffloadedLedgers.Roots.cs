@@ -34,15 +34,8 @@ internal sealed partial class OffloadedLedgers
         if (current is { Root: var former })
             await BookIdentity.ReadOrCreateAsync(coordinator, KeyOf(former), Encoding.ASCII.GetString(s_left), cancellationToken)
                 .ConfigureAwait(false);
-        try
-        {
-            await SettledWrite.WriteAsync(
-                coordinator, BookKeys.UnderStore, Encoding.ASCII.GetBytes(root), current?.Version, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
-            // The caller reads the root again.
-        }
+        await coordinator.TryWriteAsync(BookKeys.UnderStore, Encoding.ASCII.GetBytes(root), current?.Version, cancellationToken)
+            .ConfigureAwait(false); // the caller reads the root again
     }
 
     /// <summary>The earlier roots, and whether an operator has declared that they belong to another book.</summary>

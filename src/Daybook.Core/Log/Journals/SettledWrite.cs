@@ -12,6 +12,34 @@ internal static class SettledWrite
             ? coordinator.UpdateAsync(key, value, known, cancellationToken)
             : coordinator.CreateAsync(key, value, cancellationToken);
 
+    /// <summary>As <see cref="PutAsync"/>, but returns null if the record does not have that version.</summary>
+    public static async ValueTask<CoordinationRecord?> TryPutAsync(
+        this ICoordinator coordinator, string key, ReadOnlyMemory<byte> value, long? version, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await coordinator.PutAsync(key, value, version, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>As <see cref="WriteAsync"/>, but returns null if another writer was first.</summary>
+    public static async ValueTask<long?> TryWriteAsync(
+        this ICoordinator coordinator, string key, byte[] value, long? version, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await WriteAsync(coordinator, key, value, version, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        {
+            return null;
+        }
+    }
+
     /// <param name="coordinator">Where the record is.</param>
     /// <param name="key">Its key.</param>
     /// <param name="value">No other writer writes the same.</param>

@@ -68,17 +68,11 @@ internal sealed class CeilingRecord(string key, Scheduler scheduler)
     /// <returns>False if another process has changed the record.</returns>
     private async ValueTask<bool> TryWriteAsync(ICoordinator coordinator, SharedCeiling changed, CancellationToken cancellationToken)
     {
-        try
-        {
-            _version = await SettledWrite.WriteAsync(coordinator, key, changed.ToBytes(), _version, cancellationToken)
-                .ConfigureAwait(false);
-            _stored = changed;
-            return true;
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
+        if (await coordinator.TryWriteAsync(key, changed.ToBytes(), _version, cancellationToken).ConfigureAwait(false) is not { } version)
             return false;
-        }
+        _version = version;
+        _stored = changed;
+        return true;
     }
 }
 

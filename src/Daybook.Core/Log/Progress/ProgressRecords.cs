@@ -58,17 +58,10 @@ internal sealed class ProgressRecords(ICoordinator coordinator)
             var record = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
             var found = record is null ? null : ProgressState.Parse(record);
             var changed = change(found);
-            try
-            {
-                if (!ReferenceEquals(changed, found))
-                    await SettledWrite.WriteAsync(coordinator, key, changed.ToBytes(), record?.Version, cancellationToken)
-                        .ConfigureAwait(false);
+            if (ReferenceEquals(changed, found)
+                || await coordinator.TryWriteAsync(key, changed.ToBytes(), record?.Version, cancellationToken).ConfigureAwait(false)
+                    is not null)
                 return changed;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                continue;
-            }
         }
     }
 

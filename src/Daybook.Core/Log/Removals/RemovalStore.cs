@@ -23,16 +23,9 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
         {
             if (await ReadAsync(order.Id, cancellationToken).ConfigureAwait(false) is { } placed)
                 return placed.Kind == order.Kind && placed.Content == order.Content;
-            try
-            {
-                var bytes = JsonSerializer.SerializeToUtf8Bytes(order, RemovalJson.Default.RemovalOrder);
-                await SettledWrite.WriteAsync(coordinator, KeyOf(order.Id), bytes, null, cancellationToken).ConfigureAwait(false);
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(order, RemovalJson.Default.RemovalOrder);
+            if (await coordinator.TryWriteAsync(KeyOf(order.Id), bytes, null, cancellationToken).ConfigureAwait(false) is not null)
                 return true;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                continue;
-            }
         }
     }
 
@@ -76,7 +69,7 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
     {
         var (key, bytes) = (KeyOf(order, partition), JsonSerializer.SerializeToUtf8Bytes(progress, RemovalJson.Default.RemovalProgress));
         var before = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-        await IgnoreRaceAsync(coordinator.PutAsync(key, bytes, before?.Version, cancellationToken).AsTask()).ConfigureAwait(false);
+        await coordinator.TryPutAsync(key, bytes, before?.Version, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Announces and deletes an order that all partitions have finished, and deletes the progress of earlier ones.</summary>
@@ -87,8 +80,7 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
         {
             var last = await ReadLastAsync(coordinator, cancellationToken).ConfigureAwait(false);
             var token = Encoding.ASCII.GetBytes(order.Token.ToString());
-            await IgnoreRaceAsync(coordinator.PutAsync(BookKeys.LastRemoval, token, last?.Version, cancellationToken).AsTask())
-                .ConfigureAwait(false);
+            await coordinator.TryPutAsync(BookKeys.LastRemoval, token, last?.Version, cancellationToken).ConfigureAwait(false);
             await waitForReaders().ConfigureAwait(false);
             await DeleteAsync(record!, cancellationToken).ConfigureAwait(false);
         }
@@ -101,14 +93,11 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
         }
     }
 
-    private Task DeleteAsync(CoordinationRecord record, CancellationToken cancellationToken) =>
-        IgnoreRaceAsync(coordinator.DeleteAsync(record.Key, record.Version, cancellationToken).AsTask());
-
-    private static async Task IgnoreRaceAsync(Task writing)
+    private async Task DeleteAsync(CoordinationRecord record, CancellationToken cancellationToken)
     {
         try
         {
-            await writing.ConfigureAwait(false);
+            await coordinator.DeleteAsync(record.Key, record.Version, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
         {

@@ -41,14 +41,7 @@ internal sealed class TombstoneRecords(ICoordinator coordinator)
         var key = $"{BookKeys.Tombstones}/{id}";
         if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is not null)
             return;
-        try
-        {
-            await SettledWrite.WriteAsync(coordinator, key, ToBytes(streams), null, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
-            // The owner of another partition has written it.
-        }
+        await coordinator.TryWriteAsync(key, ToBytes(streams), null, cancellationToken).ConfigureAwait(false); // another owner may be first
     }
 
     /// <summary>Removes the names that are closed in another way, such as those of a deleted tenant.</summary>

@@ -88,16 +88,9 @@ internal sealed class HandoverRequests(ICoordinator coordinator)
             var after = (change?.Invoke(before) ?? before).TakeLast(MostRequests).ToArray();
             if (change is not null && Enumerable.SequenceEqual(before, after))
                 return;
-            try
-            {
-                var bytes = JsonSerializer.SerializeToUtf8Bytes(after, HandoverJson.Default.Requests);
-                await coordinator.PutAsync(BookKeys.Handovers, bytes, record?.Version, cancellationToken).ConfigureAwait(false);
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(after, HandoverJson.Default.Requests);
+            if (await coordinator.TryPutAsync(BookKeys.Handovers, bytes, record?.Version, cancellationToken).ConfigureAwait(false) is not null)
                 return;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                // Another node has written first.
-            }
         }
     }
 }

@@ -55,15 +55,8 @@ internal sealed class IncompleteRecord(ICoordinator coordinator, PartitionId par
             var kept = all.Where(each => each != before).Append(after).GroupBy(each => each.Name)
                 .SelectMany(versions => versions.TakeLast(MaxVersions));
             var bytes = JsonSerializer.SerializeToUtf8Bytes(new(NewestFormat, [.. kept]), IncompleteJson.Default.IncompleteVersions);
-            try
-            {
-                await SettledWrite.WriteAsync(coordinator, _key, bytes, record?.Version, cancellationToken).ConfigureAwait(false);
+            if (await coordinator.TryWriteAsync(_key, bytes, record?.Version, cancellationToken).ConfigureAwait(false) is not null)
                 return after;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                // Another projection of the partition came first.
-            }
         }
     }
 

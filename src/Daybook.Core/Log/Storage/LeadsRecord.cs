@@ -44,16 +44,8 @@ internal sealed class LeadsRecord
         var lead = BuildLead.After(partition, own, first);
         StoredLead[] entries = [.. _entries, new(projection, partition.Value, lead.Above.Value, lead.Shift)];
         var bytes = JsonSerializer.SerializeToUtf8Bytes(new(NewestFormat, entries), LeadsJson.Default.StoredLeads);
-        try
-        {
-            var version = await SettledWrite.WriteAsync(_coordinator, BookKeys.Leads, bytes, _version, cancellationToken)
-                .ConfigureAwait(false);
-            return new(_coordinator, entries, version);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
-            return null;
-        }
+        var version = await _coordinator.TryWriteAsync(BookKeys.Leads, bytes, _version, cancellationToken).ConfigureAwait(false);
+        return version is null ? null : new(_coordinator, entries, version);
     }
 
     /// <exception cref="DaybookException">The bytes are damaged, or have a later format.</exception>

@@ -43,14 +43,10 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
             var moved = (TryRead(record)?.Where(each => present.Contains(each.Value)) ?? []).ToImmutableSortedDictionary()
                 .SetItem(partition.Value, to);
             var bytes = JsonSerializer.SerializeToUtf8Bytes(moved, MovedJson.Default.Addresses);
-            try
+            if (await opened.TryPutAsync(Key, bytes, record?.Version, default).ConfigureAwait(false) is { } written)
             {
-                Take(await opened.PutAsync(Key, bytes, record?.Version, CancellationToken.None).ConfigureAwait(false));
+                Take(written);
                 return;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                // Another operator has moved something meanwhile.
             }
         }
     }

@@ -49,19 +49,9 @@ internal sealed record NamingRecord(
 
     /// <returns>False if another process has written the record since that version.</returns>
     public static async ValueTask<bool> TryWriteAsync(
-        ICoordinator coordinator, BookNaming naming, StoredLevel level, long? version, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, ToBytes(naming, level), version, cancellationToken)
-                .ConfigureAwait(false);
-            return true;
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
-            return false;
-        }
-    }
+        ICoordinator coordinator, BookNaming naming, StoredLevel level, long? version, CancellationToken cancellationToken) =>
+        await coordinator.TryWriteAsync(BookKeys.Naming, ToBytes(naming, level), version, cancellationToken).ConfigureAwait(false)
+            is not null;
 
     /// <summary>A record as a copy of the book gets it. A finalization in progress may still be undone, so the copy has none.</summary>
     /// <exception cref="DaybookException">It is this record, and damaged or of a later level.</exception>

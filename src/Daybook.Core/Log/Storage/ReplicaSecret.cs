@@ -101,14 +101,7 @@ internal sealed record ReplicaSecret(int Format, Guid Book, byte[]? Certificate)
     private static async Task TryWriteAsync(ICoordinator coordinator, ReplicaSecret secret, long? version, CancellationToken token)
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(secret, SecretJson.Default.ReplicaSecret);
-        try
-        {
-            await SettledWrite.WriteAsync(coordinator, BookKeys.ReplicaSecret, bytes, version, token).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
-            // Another replica was first.
-        }
+        await coordinator.TryWriteAsync(BookKeys.ReplicaSecret, bytes, version, token).ConfigureAwait(false);
     }
 
     private static DaybookException Damaged(Exception? inner = null) => new(ErrorCode.Corrupted,

@@ -19,15 +19,9 @@ internal sealed partial record StoredBook
             var period = ClaimPeriodIn(record);
             if (period is not { State: ClaimState.On or ClaimState.Always })
                 return period;
-            try
-            {
-                await Coordinator.UpdateAsync(record!.Key, record.Value, record.Version, cancellationToken).ConfigureAwait(false);
+            if (await Coordinator.TryPutAsync(record!.Key, record.Value, record.Version, cancellationToken).ConfigureAwait(false) is not null)
                 return period;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-            }
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
