@@ -26,18 +26,14 @@ internal sealed class DecisionsQuery(PartitionId partition, TransactionId[] tran
     public static DecisionsQuery Read(ref RecordDecoder decoder)
     {
         var partition = new PartitionId(decoder.ReadCount());
-        var transactions = new TransactionId[decoder.ReadCountOf(leastBytes: 3)];
-        for (var i = 0; i < transactions.Length; i++)
-            transactions[i] = decoder.ReadTransaction();
+        var transactions = decoder.ReadList(leastBytes: 3, (ref decoder) => decoder.ReadTransaction());
         return new(partition, transactions, decoder.ReadSequence(), decoder.ReadByte() == 1);
     }
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
-        encoder.WriteVarint(transactions.Length);
-        foreach (var transaction in transactions)
-            encoder.WriteTransaction(transaction);
+        encoder.WriteList(transactions, static (encoder, transaction) => encoder.WriteTransaction(transaction));
         encoder.WriteSequence(through);
         encoder.WriteByte(isCopied ? (byte)1 : (byte)0);
     }

@@ -45,7 +45,7 @@ internal sealed class ChangePauseQuery(PartitionId partition, string consumer, b
 }
 
 /// <summary>Waits until a consumer's runners on a partition follow a revision of the pauses.</summary>
-internal sealed class FollowPauseQuery(PartitionId partition, string consumer, long revision) : RpcRequest<bool>(Number, partition)
+internal sealed class FollowPauseQuery(PartitionId partition, string consumer, long revision) : ActionRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)75;
 
@@ -69,12 +69,6 @@ internal sealed class FollowPauseQuery(PartitionId partition, string consumer, l
     /// <summary>A slow coordinator must not be interrupted in every attempt.</summary>
     public override async ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken waitLimit) =>
         await FollowAsync(owner, CancellationToken.None, waitLimit).ConfigureAwait(false);
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
-    }
 
     /// <summary>An owner that is confirmed now has no successor that has read the record before the change.</summary>
     private async ValueTask<bool> FollowAsync(LocalPartitionClient owner, CancellationToken work, CancellationToken wait)

@@ -64,7 +64,7 @@ internal sealed class PreviewRewindQuery(PartitionId partition, string reaction,
 internal sealed class RewindQuery(
     PartitionId partition, string reaction, JournalOffset target, JournalOffset previewed, IReadOnlyList<HandledRecord> ahead,
     bool onlyChecks)
-    : RpcRequest<bool>(Number, partition)
+    : ActionRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)78;
 
@@ -102,11 +102,5 @@ internal sealed class RewindQuery(
         // An owner that is confirmed now has no successor that has read the progress before the change.
         await new ExtentRpc(Partition).ExecuteAsync(owner, cancellationToken).ConfigureAwait(false);
         return run.Feed.Stopped is { } replaced ? throw replaced : true;
-    }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
     }
 }

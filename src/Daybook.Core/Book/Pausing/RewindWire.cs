@@ -20,13 +20,8 @@ internal static class RewindWire
         encoder.WriteVarint(record.Offset.Value);
     }
 
-    public static HandledRecord[] ReadAhead(ref RecordDecoder decoder)
-    {
-        var records = new HandledRecord[decoder.ReadCountOf(leastBytes: 17)];
-        for (var i = 0; i < records.Length; i++)
-            records[i] = new(decoder.ReadVarint(), decoder.ReadGuid());
-        return records;
-    }
+    public static HandledRecord[] ReadAhead(ref RecordDecoder decoder) =>
+        decoder.ReadList(leastBytes: 17, (ref decoder) => new HandledRecord(decoder.ReadVarint(), decoder.ReadGuid()));
 
     public static void WriteAhead(RecordEncoder encoder, IReadOnlyList<HandledRecord> records)
     {

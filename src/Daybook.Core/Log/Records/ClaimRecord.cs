@@ -9,13 +9,8 @@ internal readonly record struct Claimant(PartitionId Partition, Epoch Epoch)
 
     public static Claimant Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), new Epoch(decoder.ReadVarint()));
 
-    public static Claimant[] ReadAll(ref RecordDecoder decoder)
-    {
-        var claimants = new Claimant[decoder.ReadCountOf(LeastBytes)];
-        for (var i = 0; i < claimants.Length; i++)
-            claimants[i] = Read(ref decoder);
-        return claimants;
-    }
+    public static Claimant[] ReadAll(ref RecordDecoder decoder) =>
+        decoder.ReadList(LeastBytes, (ref decoder) => Read(ref decoder));
 
     public static void WriteAll(RecordEncoder encoder, ReadOnlySpan<Claimant> claimants)
     {

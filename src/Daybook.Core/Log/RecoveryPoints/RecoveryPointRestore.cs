@@ -101,9 +101,7 @@ internal sealed class RecoveryPointRestore(PartitionState state)
     private void ReadPrepared(RecordDecoder decoder)
     {
         var (transaction, at) = (decoder.ReadTransaction(), decoder.ReadLocation());
-        var writes = new StreamWrite[decoder.ReadCountOf(LeastWriteBytes)];
-        for (var i = 0; i < writes.Length; i++)
-            writes[i] = StreamWrite.Recorded(decoder.ReadStream(), decoder.ReadVarint());
+        var writes = decoder.ReadList(LeastWriteBytes, (ref decoder) => StreamWrite.Recorded(decoder.ReadStream(), decoder.ReadVarint()));
         var isFollower = !decoder.AtEnd && decoder.ReadByte() == 1;
         var time = decoder.AtEnd ? 0 : decoder.ReadInt64();
         state.Prepared.Add(transaction, new PreparedTransaction(transaction, at, writes) { IsFollower = isFollower, Time = time });

@@ -5,7 +5,7 @@ using Daybook.Projections;
 namespace Daybook.Core.Operations;
 
 /// <summary>Runs <see cref="IProjections.AcceptIncompleteAsync"/> on the owner of a partition.</summary>
-internal sealed class AcceptQuery(string projection, PartitionId partition) : RpcRequest<bool>(Number, partition)
+internal sealed class AcceptQuery(string projection, PartitionId partition) : ActionRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)72;
 
@@ -23,11 +23,5 @@ internal sealed class AcceptQuery(string projection, PartitionId partition) : Rp
     {
         await owner.Projections.AcceptIncompleteAsync(projection, Partition, cancellationToken).ConfigureAwait(false);
         return true;
-    }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
     }
 }

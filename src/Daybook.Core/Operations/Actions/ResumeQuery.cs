@@ -8,7 +8,7 @@ namespace Daybook.Core.Operations;
 /// <param name="projection">The name of the projection.</param>
 /// <param name="partition">Where it is parked.</param>
 /// <param name="skip">The offset of the event to skip; null to retry it.</param>
-internal sealed class ResumeQuery(string projection, PartitionId partition, JournalOffset? skip) : RpcRequest<bool>(Number, partition)
+internal sealed class ResumeQuery(string projection, PartitionId partition, JournalOffset? skip) : ActionRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)15;
 
@@ -39,11 +39,5 @@ internal sealed class ResumeQuery(string projection, PartitionId partition, Jour
         else
             owner.Projections.Retry(projection, Partition);
         return true;
-    }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Rpc;
@@ -7,7 +6,8 @@ using Daybook.Jobs;
 namespace Daybook.Core.Operations;
 
 /// <summary>Asks the owner of a partition for all jobs of its process. The response is JSON, so that it can get more members.</summary>
-internal sealed class JobsQuery(PartitionId partition) : RpcRequest<IReadOnlyList<JobStatus>>(Number, partition)
+internal sealed class JobsQuery(PartitionId partition)
+    : JsonRpc<IReadOnlyList<JobStatus>>(Number, partition, JobsJson.Default.IReadOnlyListJobStatus)
 {
     public const RpcKind Number = (RpcKind)120;
 
@@ -22,19 +22,4 @@ internal sealed class JobsQuery(PartitionId partition) : RpcRequest<IReadOnlyLis
 
     public override ValueTask<IReadOnlyList<JobStatus>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         new(StatusOf(owner.Router.Jobs));
-
-    public override IReadOnlyList<JobStatus> ReadResponse(ref RecordDecoder decoder)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(decoder.ReadBytes(), JobsJson.Default.IReadOnlyListJobStatus) ?? [];
-        }
-        catch (JsonException e)
-        {
-            throw new DaybookException(ErrorCode.Corrupted, $"The list of jobs is damaged: {e.Message}", e);
-        }
-    }
-
-    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<JobStatus> response) =>
-        encoder.WriteBytes(JsonSerializer.SerializeToUtf8Bytes(response, JobsJson.Default.IReadOnlyListJobStatus));
 }

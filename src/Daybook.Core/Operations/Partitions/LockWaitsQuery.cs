@@ -18,13 +18,9 @@ internal sealed class LockWaitsQuery(PartitionId partition) : RpcRequest<IReadOn
     public override ValueTask<IReadOnlyList<LockWait>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.AskAsync(Partition, new InspectRequest<IReadOnlyList<LockWait>>(machine => machine.LockWaits()), cancellationToken);
 
-    public override IReadOnlyList<LockWait> ReadResponse(ref RecordDecoder decoder)
-    {
-        var waits = new LockWait[decoder.ReadCountOf(LeastBytes)];
-        for (var i = 0; i < waits.Length; i++)
-            waits[i] = new LockWait(decoder.ReadStream(), decoder.ReadText(), decoder.ReadCount());
-        return waits;
-    }
+    public override IReadOnlyList<LockWait> ReadResponse(ref RecordDecoder decoder) =>
+        decoder.ReadList(LeastBytes,
+            (ref decoder) => new LockWait(decoder.ReadStream(), decoder.ReadText(), decoder.ReadCount()));
 
     protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<LockWait> response)
     {

@@ -45,9 +45,7 @@ internal static class SentStatus
     public static void Write(RecordEncoder encoder, ProcessStatus status)
     {
         encoder.WriteText(status.Process);
-        encoder.WriteVarint(status.Partitions.Count);
-        foreach (var partition in status.Partitions)
-            Write(encoder, partition);
+        encoder.WriteList(status.Partitions, static (encoder, partition) => Write(encoder, partition));
         encoder.WriteVarint(status.Projections.Count);
         ProjectionStatus? before = null;
         foreach (var projection in status.Projections)
@@ -72,9 +70,8 @@ internal static class SentStatus
 
     public static ProcessStatus Read(ref RecordDecoder decoder)
     {
-        var (process, partitions) = (decoder.ReadText(), new PartitionStatus[decoder.ReadCountOf(LeastPartitionBytes)]);
-        for (var i = 0; i < partitions.Length; i++)
-            partitions[i] = ReadPartition(ref decoder);
+        var process = decoder.ReadText();
+        var partitions = decoder.ReadList(LeastPartitionBytes, (ref decoder) => ReadPartition(ref decoder));
         var projections = new ProjectionStatus[decoder.ReadCountOf(LeastProjectionBytes)];
         for (var i = 0; i < projections.Length; i++)
             projections[i] = ReadProjection(ref decoder, i == 0 ? null : projections[i - 1]);

@@ -45,7 +45,7 @@ internal sealed class ReplayLetterQuery(LetterAddress letter) : RpcRequest<Repla
 }
 
 /// <summary>Drops a dead letter, and tells whether there was one.</summary>
-internal sealed class DropLetterQuery(LetterAddress letter) : RpcRequest<bool>(Number, letter.Partition)
+internal sealed class DropLetterQuery(LetterAddress letter) : FlagRpc(Number, letter.Partition)
 {
     public const RpcKind Number = (RpcKind)82;
 
@@ -59,8 +59,4 @@ internal sealed class DropLetterQuery(LetterAddress letter) : RpcRequest<bool>(N
 
     public override ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.DeadLetters.DropAsync(letter.Reaction, letter.Stream, letter.Version, cancellationToken);
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() != 0;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(response ? (byte)1 : (byte)0);
 }

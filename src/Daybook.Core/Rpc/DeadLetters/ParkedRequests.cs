@@ -81,7 +81,7 @@ internal sealed class ParkedLetterQuery(LetterAddress parked) : RpcRequest<Parke
 }
 
 /// <summary>Drops the letter of a parked event.</summary>
-internal sealed class DropParkedQuery(LetterAddress parked) : RpcRequest<bool>(Number, parked.Partition)
+internal sealed class DropParkedQuery(LetterAddress parked) : FlagRpc(Number, parked.Partition)
 {
     public const RpcKind Number = (RpcKind)86;
 
@@ -98,14 +98,10 @@ internal sealed class DropParkedQuery(LetterAddress parked) : RpcRequest<bool>(N
         await owner.Parked.DropAsync(parked, cancellationToken).ConfigureAwait(false);
         return true;
     }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() != 0;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(1);
 }
 
 /// <inheritdoc cref="IParkedLetters.ApplyNotesAsync"/>
-internal sealed class ParkedNotesQuery(PartitionId partition, string subscription) : RpcRequest<bool>(Number, partition)
+internal sealed class ParkedNotesQuery(PartitionId partition, string subscription) : ActionRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)85;
 
@@ -125,11 +121,5 @@ internal sealed class ParkedNotesQuery(PartitionId partition, string subscriptio
     {
         await owner.Parked.ApplyNotesAsync(owner, subscription, Partition, cancellationToken).ConfigureAwait(false);
         return true;
-    }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
     }
 }

@@ -17,9 +17,8 @@ internal sealed class IdSurveyRpc(PartitionId partition, IdQuery[] queries, bool
 
     public static IdSurveyRpc Read(ref RecordDecoder decoder, bool isClaiming)
     {
-        var (partition, queries) = (new PartitionId(decoder.ReadCount()), new IdQuery[decoder.ReadCountOf(LeastQueryBytes)]);
-        for (var i = 0; i < queries.Length; i++)
-            queries[i] = IdQuery.Read(ref decoder);
+        var partition = new PartitionId(decoder.ReadCount());
+        var queries = decoder.ReadList(LeastQueryBytes, (ref decoder) => IdQuery.Read(ref decoder));
         return new IdSurveyRpc(partition, queries, isClaiming);
     }
 

@@ -6,7 +6,7 @@ namespace Daybook.Core.Rpc;
 /// <see cref="ErrorCode.InvalidArgument"/> and the reason if it cannot.</summary>
 /// <param name="partition">The partition. It may have no owner, because what was agreed on cannot be served.</param>
 /// <param name="considers">Only checks whether the process could serve what is proposed.</param>
-internal sealed class AgreementQuery(PartitionId partition, bool considers) : RpcRequest<bool>(RpcKind.Agreement, partition)
+internal sealed class AgreementQuery(PartitionId partition, bool considers) : ActionRpc(RpcKind.Agreement, partition)
 {
     public override bool Writes => !considers;
 
@@ -24,11 +24,5 @@ internal sealed class AgreementQuery(PartitionId partition, bool considers) : Rp
     {
         await owner.Agreement.ReachAsync(considers, cancellationToken).ConfigureAwait(false);
         return true;
-    }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
     }
 }

@@ -28,14 +28,11 @@ internal sealed class InDoubtQuery(PartitionId partition, bool asksAgain) : RpcR
         var prepared = new InDoubtTransaction[decoder.ReadCountOf(LeastBytes)];
         for (var i = 0; i < prepared.Length; i++)
         {
-            var (id, streams) = (decoder.ReadTransaction(), new string[decoder.ReadCountOf(1)]);
-            for (var j = 0; j < streams.Length; j++)
-                streams[j] = decoder.ReadText();
+            var id = decoder.ReadTransaction();
+            var streams = decoder.ReadList(1, (ref decoder) => decoder.ReadText());
             prepared[i] = new InDoubtTransaction(id, streams);
         }
-        var committed = new TransactionId[decoder.ReadCountOf(LeastBytes)];
-        for (var i = 0; i < committed.Length; i++)
-            committed[i] = decoder.ReadTransaction();
+        var committed = decoder.ReadList(LeastBytes, (ref decoder) => decoder.ReadTransaction());
         return new InDoubtReport(prepared, committed);
     }
 
@@ -45,12 +42,8 @@ internal sealed class InDoubtQuery(PartitionId partition, bool asksAgain) : RpcR
         foreach (var prepared in response.Prepared)
         {
             encoder.WriteTransaction(prepared.Id);
-            encoder.WriteVarint(prepared.Streams.Count);
-            foreach (var stream in prepared.Streams)
-                encoder.WriteText(stream);
+            encoder.WriteList(prepared.Streams, static (encoder, stream) => encoder.WriteText(stream));
         }
-        encoder.WriteVarint(response.Committed.Count);
-        foreach (var committed in response.Committed)
-            encoder.WriteTransaction(committed);
+        encoder.WriteList(response.Committed, static (encoder, committed) => encoder.WriteTransaction(committed));
     }
 }

@@ -11,9 +11,7 @@ internal static class SentRecords
 
     public static void Write(RecordEncoder encoder, IReadOnlyList<LoggedCommand> commands)
     {
-        encoder.WriteVarint(commands.Count);
-        foreach (var command in commands)
-            Write(encoder, command);
+        encoder.WriteList(commands, static (encoder, command) => Write(encoder, command));
     }
 
     public static LoggedCommand[] Read(ref RecordDecoder decoder)
@@ -48,9 +46,7 @@ internal static class SentRecords
             encoder.WriteTransaction(transaction);
         Participants.Write(encoder, command.Participants);
         WriteFlag(encoder, command.LacksStreams);
-        encoder.WriteVarint(command.Streams.Length);
-        foreach (var stream in command.Streams)
-            encoder.WriteText(stream.Value);
+        encoder.WriteList(command.Streams, static (encoder, stream) => encoder.WriteText(stream.Value));
         encoder.WriteVarint(command.Events.Length);
         foreach (var each in command.Events)
         {
@@ -61,19 +57,10 @@ internal static class SentRecords
         }
     }
 
-    private static StreamId[] ReadStreams(ref RecordDecoder decoder)
-    {
-        var streams = new StreamId[decoder.ReadCountOf(2)];
-        for (var i = 0; i < streams.Length; i++)
-            streams[i] = decoder.ReadStream();
-        return streams;
-    }
+    private static StreamId[] ReadStreams(ref RecordDecoder decoder) =>
+        decoder.ReadList(2, (ref decoder) => decoder.ReadStream());
 
-    private static LoggedEvent[] ReadEvents(ref RecordDecoder decoder)
-    {
-        var events = new LoggedEvent[decoder.ReadCountOf(5)];
-        for (var i = 0; i < events.Length; i++)
-            events[i] = new LoggedEvent(decoder.ReadStream(), decoder.ReadVarint(), decoder.ReadText(), decoder.ReadBytes().ToArray());
-        return events;
-    }
+    private static LoggedEvent[] ReadEvents(ref RecordDecoder decoder) =>
+        decoder.ReadList(5,
+            (ref decoder) => new LoggedEvent(decoder.ReadStream(), decoder.ReadVarint(), decoder.ReadText(), decoder.ReadBytes().ToArray()));
 }

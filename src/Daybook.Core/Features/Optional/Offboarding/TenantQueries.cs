@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
@@ -7,7 +6,7 @@ namespace Daybook.Core.Features;
 
 /// <inheritdoc cref="TenantManager.OrderAsync"/>
 internal sealed class TenantOrderQuery(TenantOrder order, string? tenant)
-    : RpcRequest<IReadOnlyList<TenantStatus>>(Number, TenantManager.Lead)
+    : JsonRpc<IReadOnlyList<TenantStatus>>(Number, TenantManager.Lead, TenantStatusJson.Default.IReadOnlyListTenantStatus)
 {
     public const RpcKind Number = (RpcKind)110;
 
@@ -29,12 +28,6 @@ internal sealed class TenantOrderQuery(TenantOrder order, string? tenant)
     public override ValueTask<IReadOnlyList<TenantStatus>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Router.Closing.EndsAsync(
             (name, token) => owner.Features.Get<TenantManager>().OrderAsync(order, name, token), tenant, cancellationToken);
-
-    public override IReadOnlyList<TenantStatus> ReadResponse(ref RecordDecoder decoder) =>
-        JsonSerializer.Deserialize(decoder.ReadText(), TenantStatusJson.Default.IReadOnlyListTenantStatus)!;
-
-    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<TenantStatus> response) =>
-        encoder.WriteText(JsonSerializer.Serialize(response, TenantStatusJson.Default.IReadOnlyListTenantStatus));
 }
 
 /// <summary>Has the owner of a partition take one step of a suspension or deletion.</summary>
@@ -88,7 +81,7 @@ internal sealed class TenantNamesQuery(PartitionId partition) : RpcRequest<IRead
 }
 
 /// <summary>Asks the owner of a partition whether it has anything of one tenant.</summary>
-internal sealed class TenantSearchQuery(PartitionId partition, TenantSearch search, string tenant) : RpcRequest<bool>(Number, partition)
+internal sealed class TenantSearchQuery(PartitionId partition, TenantSearch search, string tenant) : FlagRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)127;
 
@@ -109,8 +102,4 @@ internal sealed class TenantSearchQuery(PartitionId partition, TenantSearch sear
     public override ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Router.Closing.EndsAsync(
             (name, token) => owner.Features.Get<TenantManager>().HasAsync(Partition, search, name, token), tenant, cancellationToken);
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() == 1;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(response ? (byte)1 : (byte)0);
 }

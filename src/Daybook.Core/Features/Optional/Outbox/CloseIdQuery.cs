@@ -9,7 +9,7 @@ namespace Daybook.Core.Features;
 /// Records a rejection under the id of a command that was not accepted, unless the id has an outcome. A failure or a behavior's
 /// rejection leaves no record, so a restored row would be decided again. It responds whether the command was accepted after all.
 /// </summary>
-internal sealed class CloseIdQuery(PartitionId partition, OutboxEntry entry) : RpcRequest<bool>(Number, partition)
+internal sealed class CloseIdQuery(PartitionId partition, OutboxEntry entry) : FlagRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)125;
     public const string Reason = "dead-lettered";
@@ -45,10 +45,6 @@ internal sealed class CloseIdQuery(PartitionId partition, OutboxEntry entry) : R
             return false;
         }
     }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() != 0;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(response ? (byte)1 : (byte)0);
 
     /// <summary>It needs neither the command's type nor a state, since either may be why the command failed.</summary>
     private sealed class RejectingRequest(OutboxEntry failed, CommandOptions options) : WriteRequest(new CommandId(failed.Id), options)

@@ -4,7 +4,7 @@ using Daybook.Core.Rpc;
 namespace Daybook.Core.Features;
 
 /// <summary>Wakes the relay for a row. If it awaits the row, it responds whether that has left the table within a short time.</summary>
-internal sealed class RelayQuery(string outbox, string key, bool awaitsRow) : RpcRequest<bool>(Number, BookOutboxes.Lead)
+internal sealed class RelayQuery(string outbox, string key, bool awaitsRow) : FlagRpc(Number, BookOutboxes.Lead)
 {
     public const RpcKind Number = (RpcKind)121;
 
@@ -29,10 +29,6 @@ internal sealed class RelayQuery(string outbox, string key, bool awaitsRow) : Rp
         relay.Announce();
         return false;
     }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() != 0;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(response ? (byte)1 : (byte)0);
 }
 
 /// <summary>A command that was not accepted, and why.</summary>
@@ -52,7 +48,7 @@ internal sealed record OutboxLetter(OutboxEntry Entry, string Error)
 
 /// <summary>Stores a dead letter. It responds with false if there is no room.</summary>
 internal sealed class AddLetterQuery(string outbox, LetterAddress address, OutboxLetter letter)
-    : RpcRequest<bool>(Number, address.Partition)
+    : FlagRpc(Number, address.Partition)
 {
     public const RpcKind Number = (RpcKind)122;
 
@@ -72,10 +68,6 @@ internal sealed class AddLetterQuery(string outbox, LetterAddress address, Outbo
 
     public override ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         BookOutboxes.At(owner, outbox).Letters.TryAddAsync(address, letter, cancellationToken);
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() != 0;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(response ? (byte)1 : (byte)0);
 }
 
 /// <summary>Reads the dead letter of a row, if it has one.</summary>

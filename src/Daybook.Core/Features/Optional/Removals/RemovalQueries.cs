@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
@@ -6,7 +5,7 @@ using Daybook.Core.Rpc;
 namespace Daybook.Core.Features;
 
 /// <summary>Places an order through the owner of a partition. Without an order, it only wakes that owner's worker.</summary>
-internal sealed class PlaceRemovalQuery(PartitionId partition, RemovalOrder? order) : RpcRequest<bool>(Number, partition)
+internal sealed class PlaceRemovalQuery(PartitionId partition, RemovalOrder? order) : FlagRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)100;
 
@@ -35,14 +34,11 @@ internal sealed class PlaceRemovalQuery(PartitionId partition, RemovalOrder? ord
         owner.Removals.Wake();
         return true;
     }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => decoder.ReadByte() == 1;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response) => encoder.WriteByte(response ? (byte)1 : (byte)0);
 }
 
 /// <summary>Lists the unfinished orders. Any process with access to the records can respond.</summary>
-internal sealed class RemovalsQuery(PartitionId partition) : RpcRequest<RemovalStatus[]>(Number, partition)
+internal sealed class RemovalsQuery(PartitionId partition)
+    : JsonRpc<RemovalStatus[]>(Number, partition, RemovalJson.Default.RemovalStatusArray)
 {
     public const RpcKind Number = (RpcKind)101;
 
@@ -52,10 +48,4 @@ internal sealed class RemovalsQuery(PartitionId partition) : RpcRequest<RemovalS
 
     public override ValueTask<RemovalStatus[]> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Router.Closing.HasBegun ? throw BookClosing.Error() : owner.Removals.ListAsync(cancellationToken);
-
-    public override RemovalStatus[] ReadResponse(ref RecordDecoder decoder) =>
-        JsonSerializer.Deserialize(decoder.ReadBytes(), RemovalJson.Default.RemovalStatusArray)!;
-
-    protected override void WriteResponse(RecordEncoder encoder, RemovalStatus[] response) =>
-        encoder.WriteBytes(JsonSerializer.SerializeToUtf8Bytes(response, RemovalJson.Default.RemovalStatusArray));
 }

@@ -50,7 +50,7 @@ internal interface IRunningBuilds
 
 /// <summary>A command about a position of any partition, sent to the owner of the partition on which atomic projections run.</summary>
 internal sealed class AtomicRpc(PartitionId lead, RunnerCommand command, string projection, Position position)
-    : RpcRequest<bool>(RpcKind.Atomic, lead)
+    : ActionRpc(RpcKind.Atomic, lead)
 {
     public override bool Writes => command is not (RunnerCommand.Wait or RunnerCommand.Settle);
 
@@ -79,11 +79,5 @@ internal sealed class AtomicRpc(PartitionId lead, RunnerCommand command, string 
         Core.Partition.RequestCheck.Partition(position.Partition, owner.Map.Count);
         await ((IRunningBuilds)owner.Projections).CarryOutAsync(command, projection, position, cancellationToken).ConfigureAwait(false);
         return true;
-    }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
     }
 }

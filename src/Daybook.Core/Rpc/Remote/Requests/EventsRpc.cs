@@ -68,9 +68,7 @@ internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVe
 
     public static void WritePage(RecordEncoder encoder, List<RecordedEvent> page)
     {
-        encoder.WriteVarint(page.Count);
-        foreach (var recorded in page)
-            SentEvent.Write(encoder, recorded);
+        encoder.WriteList(page, static (encoder, recorded) => SentEvent.Write(encoder, recorded));
     }
 
     protected override void WriteResponse(RecordEncoder encoder, List<RecordedEvent> response) => WritePage(encoder, response);

@@ -48,24 +48,14 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
     public override FeedBatch ReadResponse(ref RecordDecoder decoder)
     {
         var next = new JournalOffset(decoder.ReadVarint());
-        var events = new RecordedEvent[decoder.ReadCountOf(SentEvent.LeastBytes)];
-        for (var i = 0; i < events.Length; i++)
-        {
-            var stream = decoder.ReadStream();
-            events[i] = SentEvent.Read(ref decoder, Partition, stream);
-        }
+        var events = SentSteps.ReadEvents(ref decoder, Partition);
         return SentCopies.Read(ref decoder, Partition, new FeedBatch(from, next, events));
     }
 
     protected override void WriteResponse(RecordEncoder encoder, FeedBatch response)
     {
         encoder.WriteVarint(response.Next.Value);
-        encoder.WriteVarint(response.Events.Count);
-        foreach (var recorded in response.Events)
-        {
-            encoder.WriteText(recorded.Stream.Value);
-            SentEvent.Write(encoder, recorded);
-        }
+        SentSteps.WriteEvents(encoder, response.Events);
         SentCopies.Write(encoder, response);
     }
 

@@ -9,7 +9,7 @@ namespace Daybook.Core.Rpc;
 /// Only a release that knows this request gives that refusal.
 /// </summary>
 internal sealed class IntroductionRpc(PartitionId partition, IReadOnlyList<RecordedShape> shapes)
-    : RpcRequest<bool>(RpcKind.Introduction, partition)
+    : ActionRpc(RpcKind.Introduction, partition)
 {
     private const int Format = 1;
 
@@ -37,11 +37,5 @@ internal sealed class IntroductionRpc(PartitionId partition, IReadOnlyList<Recor
     {
         owner.Models.Members?.Introduce(shapes);
         return new(true);
-    }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
     }
 }

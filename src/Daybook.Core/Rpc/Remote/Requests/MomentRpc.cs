@@ -34,9 +34,7 @@ internal sealed class MomentRpc(PartitionId partition, Target[] targets) : RpcRe
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
-        encoder.WriteVarint(targets.Length);
-        foreach (var target in targets)
-            encoder.WriteText(target.Stream.Value);
+        encoder.WriteList(targets, static (encoder, target) => encoder.WriteText(target.Stream.Value));
     }
 
     public override ValueTask<StreamState[]> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>

@@ -3,7 +3,7 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <summary>Whether a projection shows everything up to an event. Answered once it does.</summary>
-internal sealed class ProjectedRpc(string projection, Position position) : RpcRequest<bool>(RpcKind.Projected, position.Partition)
+internal sealed class ProjectedRpc(string projection, Position position) : ActionRpc(RpcKind.Projected, position.Partition)
 {
     public override bool Writes => false;
 
@@ -22,11 +22,5 @@ internal sealed class ProjectedRpc(string projection, Position position) : RpcRe
     {
         await owner.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
         return true;
-    }
-
-    public override bool ReadResponse(ref RecordDecoder decoder) => true;
-
-    protected override void WriteResponse(RecordEncoder encoder, bool response)
-    {
     }
 }

@@ -45,12 +45,7 @@ internal static class SentSteps
             Participants.Write(encoder, step.Participants);
             encoder.WriteInt64(step.Time.UtcTicks);
             encoder.WriteByte(step.LacksEvents ? (byte)1 : (byte)0);
-            encoder.WriteVarint(step.Events.Count);
-            foreach (var recorded in step.Events)
-            {
-                encoder.WriteText(recorded.Stream.Value);
-                SentEvent.Write(encoder, recorded);
-            }
+            WriteEvents(encoder, step.Events);
         }
         var hasRanks = batch.Steps.Any(static step => step.Events is [{ Rank.IsStored: true }, ..]);
         foreach (var step in hasRanks || batch.Steps.Any(static step => step.Number.IsStored) ? batch.Steps : [])
@@ -59,14 +54,16 @@ internal static class SentSteps
             encoder.WriteRank(recorded);
     }
 
-    private static RecordedEvent[] ReadEvents(ref RecordDecoder decoder, PartitionId partition)
+    public static RecordedEvent[] ReadEvents(ref RecordDecoder decoder, PartitionId partition) =>
+        decoder.ReadList(SentEvent.LeastBytes, (ref decoder) => SentEvent.Read(ref decoder, partition, decoder.ReadStream()));
+
+    public static void WriteEvents(RecordEncoder encoder, IReadOnlyList<RecordedEvent> events)
     {
-        var events = new RecordedEvent[decoder.ReadCountOf(SentEvent.LeastBytes)];
-        for (var i = 0; i < events.Length; i++)
+        encoder.WriteVarint(events.Count);
+        foreach (var recorded in events)
         {
-            var stream = decoder.ReadStream();
-            events[i] = SentEvent.Read(ref decoder, partition, stream);
+            encoder.WriteText(recorded.Stream.Value);
+            SentEvent.Write(encoder, recorded);
         }
-        return events;
     }
 }

@@ -28,9 +28,8 @@ internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTran
     {
         if (decoder.ReadByte() == 0)
             return null;
-        var (id, participants) = (decoder.ReadTransaction(), new PartitionId[decoder.ReadCountOf(1)]);
-        for (var i = 0; i < participants.Length; i++)
-            participants[i] = new PartitionId(decoder.ReadCount());
+        var id = decoder.ReadTransaction();
+        var participants = decoder.ReadList(1, (ref decoder) => new PartitionId(decoder.ReadCount()));
         return new DecidedTransaction(id, participants);
     }
 
@@ -40,9 +39,7 @@ internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTran
         if (response is null)
             return;
         encoder.WriteTransaction(response.Id);
-        encoder.WriteVarint(response.Participants.Count);
-        foreach (var participant in response.Participants)
-            encoder.WriteVarint(participant.Value);
+        encoder.WriteList(response.Participants, static (encoder, participant) => encoder.WriteVarint(participant.Value));
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no command was accepted there.</exception>

@@ -164,9 +164,8 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
 
     private static AppendRequest ReadAppend(ref RecordDecoder decoder, BookModel model, in CommandHeader header, ExpectedVersion expected)
     {
-        var (stream, events) = (decoder.ReadStream(), new EventData[decoder.ReadCountOf(StoredEvent.LeastBytes)]);
-        for (var i = 0; i < events.Length; i++)
-            events[i] = EventCodec.Read(ref decoder, out _);
+        var stream = decoder.ReadStream();
+        var events = decoder.ReadList(StoredEvent.LeastBytes, (ref decoder) => EventCodec.Read(ref decoder, out _));
         return AppendRequest.For(model, stream, expected, events, header.CommandId, header.Options);
     }
 }

@@ -47,9 +47,7 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
             encoder.WriteByte((byte)finding.Treatment);
             encoder.WriteText(finding.Where);
             encoder.WriteVarint(finding.More);
-            encoder.WriteVarint(finding.Versions.Count);
-            foreach (var version in finding.Versions)
-                encoder.WriteVarint(version);
+            encoder.WriteList(finding.Versions, static (encoder, version) => encoder.WriteVarint(version));
         }
     }
 
