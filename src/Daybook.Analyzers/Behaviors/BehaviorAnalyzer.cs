@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -6,22 +5,15 @@ namespace Daybook.Analyzers.Behaviors;
 
 /// <summary>Finds behaviors that do not declare whether they authorize.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class BehaviorAnalyzer : DiagnosticAnalyzer
+internal sealed class BehaviorAnalyzer() : DaybookAnalyzer(Rules.Undeclared)
 {
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.Undeclared];
-
-    public override void Initialize(AnalysisContext context)
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions)
     {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
-        {
-            var own = start.Compilation.GetTypeByMetadataName("Daybook.ICommandBehavior");
-            var ofMediatR = start.Compilation.GetTypeByMetadataName("Daybook.MediatR.IIdentifiedCommand") is null ? null
-                : start.Compilation.GetTypeByMetadataName("MediatR.IPipelineBehavior`2");
-            if (own is not null)
-                start.RegisterSymbolAction(symbol => Examine(symbol, [own, ofMediatR]), SymbolKind.NamedType);
-        });
+        var own = start.Compilation.GetTypeByMetadataName("Daybook.ICommandBehavior");
+        var ofMediatR = start.Compilation.GetTypeByMetadataName("Daybook.MediatR.IIdentifiedCommand") is null ? null
+            : start.Compilation.GetTypeByMetadataName("MediatR.IPipelineBehavior`2");
+        if (own is not null)
+            start.RegisterSymbolAction(symbol => Examine(symbol, [own, ofMediatR]), SymbolKind.NamedType);
     }
 
     private static void Examine(SymbolAnalysisContext context, INamedTypeSymbol?[] contracts)

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -7,20 +6,10 @@ namespace Daybook.Analyzers.Keys;
 
 /// <summary>Finds keys in decisions that do not select their aggregate when another aggregate of the command has the same key.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class KeyAnalyzer : DiagnosticAnalyzer
+internal sealed class KeyAnalyzer() : DaybookAnalyzer(Rules.AmbiguousKey)
 {
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.AmbiguousKey];
-
-    public override void Initialize(AnalysisContext context)
-    {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (Conventions.Of(start.Compilation) is { } conventions)
-                start.RegisterOperationAction(operation => Examine(operation, conventions), OperationKind.Invocation);
-        });
-    }
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions) =>
+        start.RegisterOperationAction(operation => Examine(operation, conventions), OperationKind.Invocation);
 
     private static void Examine(OperationAnalysisContext context, Conventions conventions)
     {

@@ -7,7 +7,7 @@ namespace Daybook.Analyzers.Locks;
 
 /// <summary>Compares the events of the code with the lock file, if the project has one.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class EventLockAnalyzer : DiagnosticAnalyzer
+internal sealed class EventLockAnalyzer() : DaybookAnalyzer(Rules.Changed, Rules.Unlocked)
 {
     /// <summary>The property of a diagnostic that holds the line for the lock file.</summary>
     public const string Line = nameof(Line);
@@ -15,20 +15,12 @@ internal sealed class EventLockAnalyzer : DiagnosticAnalyzer
     /// <summary>The property of a diagnostic whose line replaces the event's other lines.</summary>
     public const string Replaces = nameof(Replaces);
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.Changed, Rules.Unlocked];
-
-    public override void Initialize(AnalysisContext context)
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions)
     {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (Conventions.Of(start.Compilation) is not { } conventions
-                || LockFile.In(start.Options.AdditionalFiles)?.GetText(start.CancellationToken) is not { } text)
-                return;
-            var shapes = LockFile.Read(text);
-            start.RegisterSymbolAction(symbol => Compare(symbol, conventions, shapes), SymbolKind.NamedType);
-        });
+        if (LockFile.In(start.Options.AdditionalFiles)?.GetText(start.CancellationToken) is not { } text)
+            return;
+        var shapes = LockFile.Read(text);
+        start.RegisterSymbolAction(symbol => Compare(symbol, conventions, shapes), SymbolKind.NamedType);
     }
 
     private static void Compare(SymbolAnalysisContext context, Conventions conventions, ILookup<string, string> locked)

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -6,21 +5,12 @@ namespace Daybook.Analyzers.Marks;
 
 /// <summary>Reports the attributes of Daybook that have no effect where they stand.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class MarkAnalyzer : DiagnosticAnalyzer
+internal sealed class MarkAnalyzer() : DaybookAnalyzer(Rules.Ineffective)
 {
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.Ineffective];
-
-    public override void Initialize(AnalysisContext context)
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions)
     {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (Conventions.Of(start.Compilation) is not { } conventions)
-                return;
-            var marks = new IneffectiveMarks(start.Compilation, conventions);
-            start.RegisterSymbolAction(symbol => Examine(symbol, marks), SymbolKind.NamedType);
-        });
+        var marks = new IneffectiveMarks(start.Compilation, conventions);
+        start.RegisterSymbolAction(symbol => Examine(symbol, marks), SymbolKind.NamedType);
     }
 
     private static void Examine(SymbolAnalysisContext context, IneffectiveMarks marks)

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -8,17 +7,10 @@ namespace Daybook.Analyzers.Models;
 
 /// <summary>Reports what the source generator cannot register.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class ModelAnalyzer : DiagnosticAnalyzer
+internal sealed class ModelAnalyzer() : DaybookAnalyzer(Rules.Unusable, Rules.Unwritten, Rules.NoModel, Rules.Ineffective)
 {
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [Rules.Unusable, Rules.Unwritten, Rules.NoModel, Rules.Ineffective];
-
-    public override void Initialize(AnalysisContext context)
-    {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterSymbolAction(Examine, SymbolKind.NamedType);
-    }
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions) =>
+        start.RegisterSymbolAction(Examine, SymbolKind.NamedType);
 
     private static void Examine(SymbolAnalysisContext context)
     {

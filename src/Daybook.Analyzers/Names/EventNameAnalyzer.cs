@@ -7,24 +7,15 @@ namespace Daybook.Analyzers.Names;
 
 /// <summary>Finds events without a stable name where a decision emits them and where a state folds them.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class EventNameAnalyzer : DiagnosticAnalyzer
+internal sealed class EventNameAnalyzer() : DaybookAnalyzer(Rules.Unnamed)
 {
     /// <summary>The property of a diagnostic that holds the proposed name.</summary>
     public const string Name = nameof(Name);
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.Unnamed];
-
-    public override void Initialize(AnalysisContext context)
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions)
     {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (Conventions.Of(start.Compilation) is not { } conventions)
-                return;
-            start.RegisterOperationAction(operation => Emitted(operation, conventions), OperationKind.Invocation);
-            start.RegisterSymbolAction(symbol => Folded(symbol, conventions), SymbolKind.Method);
-        });
+        start.RegisterOperationAction(operation => Emitted(operation, conventions), OperationKind.Invocation);
+        start.RegisterSymbolAction(symbol => Folded(symbol, conventions), SymbolKind.Method);
     }
 
     private static void Emitted(OperationAnalysisContext context, Conventions conventions)

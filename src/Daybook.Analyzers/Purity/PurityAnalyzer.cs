@@ -8,7 +8,7 @@ namespace Daybook.Analyzers.Purity;
 
 /// <summary>Finds handlers and folds that use more than their arguments, directly or in what they call.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class PurityAnalyzer : DiagnosticAnalyzer
+internal sealed class PurityAnalyzer() : DaybookAnalyzer(Rules.Clock, Rules.Random, Rules.Outside, Rules.StaticState, Rules.Reached)
 {
     /// <summary>The property of a diagnostic that holds the expression on the context of the command.</summary>
     public const string Cure = nameof(Cure);
@@ -19,22 +19,10 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
         OperationKind.FieldReference, OperationKind.Conversion, OperationKind.Coalesce, OperationKind.Binary,
     ];
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [Rules.Clock, Rules.Random, Rules.Outside, Rules.StaticState, Rules.Reached];
-
-    public override void Initialize(AnalysisContext context)
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions)
     {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(Start);
-    }
-
-    private static void Start(CompilationStartAnalysisContext context)
-    {
-        if (Conventions.Of(context.Compilation) is not { } conventions)
-            return;
         var methods = new ConcurrentDictionary<ISymbol, MethodFacts>(SymbolEqualityComparer.Default);
-        context.RegisterOperationBlockStartAction(block =>
+        start.RegisterOperationBlockStartAction(block =>
         {
             if (block.OwningSymbol is IFieldSymbol or IPropertySymbol)
                 ExamineInitializer(block, methods.GetOrAdd(block.OwningSymbol, _ => new MethodFacts(null)));
@@ -45,7 +33,7 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
             block.RegisterOperationAction(
                 operation => NoteAssignment(operation.Operation, methods), OperationKind.PropertyReference, OperationKind.FieldReference);
         });
-        context.RegisterCompilationEndAction(end => ReachedImpurities.Report(methods, end));
+        start.RegisterCompilationEndAction(end => ReachedImpurities.Report(methods, end));
     }
 
     private static MethodFacts FactsOf(IMethodSymbol method, Conventions conventions)

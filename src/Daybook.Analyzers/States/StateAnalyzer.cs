@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -7,23 +6,13 @@ namespace Daybook.Analyzers.States;
 /// <summary>Finds members of states that can be changed, where another type or accessor spares the copies that the engine makes of such
 /// states.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class StateAnalyzer : DiagnosticAnalyzer
+internal sealed class StateAnalyzer() : DaybookAnalyzer(Rules.Copied)
 {
     private static readonly HashSet<string> s_lists = ["List", "IList", "ICollection", "IEnumerable", "IReadOnlyList",
         "IReadOnlyCollection", "Collection"];
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.Copied];
-
-    public override void Initialize(AnalysisContext context)
-    {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (Conventions.Of(start.Compilation) is { } conventions)
-                start.RegisterSymbolAction(symbol => Examine(symbol, conventions), SymbolKind.Property);
-        });
-    }
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions) =>
+        start.RegisterSymbolAction(symbol => Examine(symbol, conventions), SymbolKind.Property);
 
     private static void Examine(SymbolAnalysisContext context, Conventions conventions)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -10,22 +9,12 @@ namespace Daybook.Analyzers.Waits;
 /// command within one method. Such a wait can still be correct, so the package exempts the rule from warnings as errors.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
-internal sealed class WaitAnalyzer : DiagnosticAnalyzer
+internal sealed class WaitAnalyzer() : DaybookAnalyzer(Rules.OneSide)
 {
     private const int MostSteps = 16;
 
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.OneSide];
-
-    public override void Initialize(AnalysisContext context)
-    {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
-        {
-            if (Conventions.Of(start.Compilation) is { } conventions)
-                start.RegisterOperationAction(call => Examine(call, conventions), OperationKind.Invocation);
-        });
-    }
+    protected override void Start(CompilationStartAnalysisContext start, Conventions conventions) =>
+        start.RegisterOperationAction(call => Examine(call, conventions), OperationKind.Invocation);
 
     private static void Examine(OperationAnalysisContext context, Conventions conventions)
     {
