@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using Daybook.Core.Rpc;
 
 namespace Daybook.MediatR;
 
@@ -40,25 +40,8 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
     private CommandId RecordedIdOf(Outcome outcome) => book is TenantBook own ? outcome.CommandId.InScopeOf(own.Tenant) : outcome.CommandId;
 
     /// <summary>Ends at the first event that was deleted.</summary>
-    private async IAsyncEnumerable<RecordedEvent> ReadBackwardsAsync(StreamId stream, StreamVersion? from,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await using var reader = book.Streams.ReadAsync(stream, from, ReadDirection.Backwards, cancellationToken).ConfigureAwait(false)
-            .GetAsyncEnumerator();
-        while (true)
-        {
-            try
-            {
-                if (!await reader.MoveNextAsync())
-                    break;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-            {
-                break;
-            }
-            yield return reader.Current;
-        }
-    }
+    private IAsyncEnumerable<RecordedEvent> ReadBackwardsAsync(StreamId stream, StreamVersion? from, CancellationToken cancellationToken) =>
+        book.Streams.ReadAsync(stream, from, ReadDirection.Backwards, cancellationToken).UntilTruncated();
 
     /// <summary>Empty if the command's records were truncated.</summary>
     private async ValueTask<HashSet<PartitionId>> PartitionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken)

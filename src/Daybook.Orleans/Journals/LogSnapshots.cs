@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Rpc;
 using Daybook.Orleans.Storage;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -123,17 +124,8 @@ internal sealed class LogSnapshots<TState>(
         }
     }
 
-    private async Task<RecordedEvent?> LastAsync()
-    {
-        try
-        {
-            return await book.Book.Streams.ReadAsync(_stream, null, ReadDirection.Backwards).FirstOrDefaultAsync();
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-        {
-            return null;
-        }
-    }
+    private ValueTask<RecordedEvent?> LastAsync() =>
+        book.Book.Streams.ReadAsync(_stream, null, ReadDirection.Backwards).UntilTruncated().FirstOrDefaultAsync();
 
     private T? Try<T>(Func<T?> convert)
         where T : class

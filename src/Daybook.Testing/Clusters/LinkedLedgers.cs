@@ -61,32 +61,21 @@ internal sealed class LinkedLedgers(ILedgerStore store, SimulatedLink link, Sche
         public ValueTask DisposeAsync() => writer.DisposeAsync();
     }
 
-    private sealed class Reader(ILedgerReader reader, SimulatedLink link, Scheduler process) : ILedgerReader
+    private sealed class Reader(ILedgerReader reader, SimulatedLink link, Scheduler process) : ForwardingLedgerReader(reader)
     {
-        public LedgerId Id => reader.Id;
-
-        public ReadOnlyMemory<byte> Metadata => reader.Metadata;
-
-        public bool IsClosed => reader.IsClosed;
-
-        public EntryId LastAddConfirmed => reader.LastAddConfirmed;
-
-        public async ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default)
+        public override async ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default)
         {
             await PassAsync(cancellationToken).ConfigureAwait(false);
-            return await reader.ReadAsync(entry, cancellationToken).ConfigureAwait(false);
+            return await base.ReadAsync(entry, cancellationToken).ConfigureAwait(false);
         }
 
-        public async IAsyncEnumerable<LedgerEntry> ReadAsync(
+        public override async IAsyncEnumerable<LedgerEntry> ReadAsync(
             EntryId first, EntryId last, [EnumeratorCancellation] CancellationToken cancellationToken = default)
         {
             await PassAsync(cancellationToken).ConfigureAwait(false);
-            await foreach (var entry in reader.ReadAsync(first, last, cancellationToken).ConfigureAwait(false))
+            await foreach (var entry in base.ReadAsync(first, last, cancellationToken).ConfigureAwait(false))
                 yield return entry;
         }
-
-        public ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default) =>
-            reader.WaitAsync(entry, cancellationToken);
 
         private ValueTask PassAsync(CancellationToken cancellationToken) => link.ReadError is { } code && !Metadata.IsEmpty
             ? throw new DaybookException(code, "The entries cannot be read.")

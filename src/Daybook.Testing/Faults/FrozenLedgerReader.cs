@@ -4,24 +4,20 @@ namespace Daybook.Testing.Faults;
 
 /// <summary>What a recovery that forgot to fence hands out: the ledger ends where it ended at that moment,
 /// while its writer goes on.</summary>
-internal sealed class FrozenLedgerReader(ILedgerReader inner) : ILedgerReader
+internal sealed class FrozenLedgerReader(ILedgerReader inner) : ForwardingLedgerReader(inner)
 {
-    public LedgerId Id => inner.Id;
+    public override bool IsClosed => true;
 
-    public ReadOnlyMemory<byte> Metadata => inner.Metadata;
+    public override EntryId LastAddConfirmed { get; } = inner.LastAddConfirmed;
 
-    public bool IsClosed => true;
-
-    public EntryId LastAddConfirmed { get; } = inner.LastAddConfirmed;
-
-    public ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default) =>
+    public override ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default) =>
         entry > LastAddConfirmed
             ? ValueTask.FromException<LedgerEntry>(LedgerErrors.NoSuchEntry(Id, entry, LastAddConfirmed))
-            : inner.ReadAsync(entry, cancellationToken);
+            : base.ReadAsync(entry, cancellationToken);
 
-    public IAsyncEnumerable<LedgerEntry> ReadAsync(EntryId first, EntryId last, CancellationToken cancellationToken = default) =>
-        inner.ReadAsync(first, last < LastAddConfirmed ? last : LastAddConfirmed, cancellationToken);
+    public override IAsyncEnumerable<LedgerEntry> ReadAsync(EntryId first, EntryId last, CancellationToken cancellationToken = default) =>
+        base.ReadAsync(first, last < LastAddConfirmed ? last : LastAddConfirmed, cancellationToken);
 
-    public ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default) =>
+    public override ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default) =>
         ValueTask.FromResult(entry <= LastAddConfirmed);
 }

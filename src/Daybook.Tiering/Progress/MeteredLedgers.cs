@@ -58,30 +58,16 @@ internal sealed class MeteredLedgers(ILedgerStore inner, ProgressMeter meter) : 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }
 
-    private sealed class Reader(ILedgerReader inner, ProgressMeter meter) : ILedgerReader
+    private sealed class Reader(ILedgerReader inner, ProgressMeter meter) : ForwardingLedgerReader(inner)
     {
-        public LedgerId Id => inner.Id;
-
-        public ReadOnlyMemory<byte> Metadata => inner.Metadata;
-
-        public bool IsClosed => inner.IsClosed;
-
-        public EntryId LastAddConfirmed => inner.LastAddConfirmed;
-
-        public ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default) =>
-            inner.ReadAsync(entry, cancellationToken);
-
-        public async IAsyncEnumerable<LedgerEntry> ReadAsync(EntryId first, EntryId last,
+        public override async IAsyncEnumerable<LedgerEntry> ReadAsync(EntryId first, EntryId last,
             [EnumeratorCancellation] CancellationToken cancellationToken = default)
         {
-            await foreach (var entry in inner.ReadAsync(first, last, cancellationToken).ConfigureAwait(false))
+            await foreach (var entry in base.ReadAsync(first, last, cancellationToken).ConfigureAwait(false))
             {
                 meter.Add();
                 yield return entry;
             }
         }
-
-        public ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default) =>
-            inner.WaitAsync(entry, cancellationToken);
     }
 }

@@ -91,6 +91,20 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     /// <inheritdoc cref="JournalCursor.WaitAsync"/>
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) => _entries.WaitAsync(cancellationToken);
 
+    /// <summary>Reads what is known to be durable. The store's reader may learn of it a little later than the owner.</summary>
+    public async ValueTask<T> ReadDurableAsync<T>(Func<FeedCursor, ValueTask<T?>> read, CancellationToken cancellationToken)
+        where T : class
+    {
+        for (var mayGrow = true; ; mayGrow = await WaitAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (await read(this).ConfigureAwait(false) is { } batch)
+                return batch;
+            if (!mayGrow)
+                throw new DaybookException(ErrorCode.Corrupted,
+                    $"The journal of partition {partition} ends before offset {Next}, though later records are durable.");
+        }
+    }
+
     /// <summary>Keeps only its place.</summary>
     public ValueTask DropBuffersAsync()
     {

@@ -96,25 +96,13 @@ internal sealed class TableRevisions(
         while (from < end)
         {
             var batch = from < Manifest.Start ? new FeedBatch(from, from.Plus(RecordsAtOnce), [])
-                : await ReadAsync(cursor, end, cancellationToken).ConfigureAwait(false);
+                : await cursor.ReadDurableAsync(each => each.ReadAsync(end, RecordsAtOnce, cancellationToken), cancellationToken)
+                    .ConfigureAwait(false);
             using var grant = journal.Holder?.Take(EventWeight.Of(batch), 0);
             var to = batch.Next < end ? batch.Next : end;
             List<EventRow> rows = [.. batch.Events.Where(e => e.Position.Offset < to).Select(RowOf).OfType<EventRow>()];
             await ReviseAsync((from, to, rows), [], TableMark.Of(rows), cancellationToken).ConfigureAwait(false);
             from = to;
-        }
-    }
-
-    /// <summary>The store's reader may learn a little later of what is durable.</summary>
-    private async ValueTask<FeedBatch> ReadAsync(FeedCursor cursor, JournalOffset end, CancellationToken cancellationToken)
-    {
-        for (var mayGrow = true; ; mayGrow = await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
-        {
-            if (await cursor.ReadAsync(end, RecordsAtOnce, cancellationToken).ConfigureAwait(false) is { } batch)
-                return batch;
-            if (!mayGrow)
-                throw new DaybookException(ErrorCode.Corrupted,
-                    $"The journal of partition {head.Partition} ends before offset {cursor.Next}, though {head.Offset} is durable.");
         }
     }
 

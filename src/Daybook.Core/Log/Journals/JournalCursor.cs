@@ -71,6 +71,18 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
     public async ValueTask<bool> WaitAsync(CancellationToken cancellationToken) =>
         _reader is not null && await _reader.WaitAsync(_entry, cancellationToken).ConfigureAwait(false);
 
+    /// <summary>Reads what is known to be durable. The store's reader may learn of it a little later than the owner.</summary>
+    /// <returns>Null at the end, and if the journal ends before it.</returns>
+    public async ValueTask<JournalEntry?> ReadDurableAsync(JournalOffset end, CancellationToken cancellationToken)
+    {
+        for (var mayGrow = true; ; mayGrow = await WaitAsync(cancellationToken).ConfigureAwait(false))
+        {
+            var entry = await ReadAsync(end, cancellationToken).ConfigureAwait(false);
+            if (entry is not null || Next >= end || !mayGrow)
+                return entry;
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_run is { } run)

@@ -55,23 +55,8 @@ internal sealed class RelocatedLedgers(ILedgerStore store, LedgerRelocation relo
 
     private static ILedgerReader Named(LedgerId ledger, ILedgerReader reader) => reader.Id == ledger ? reader : new Reader(ledger, reader);
 
-    private sealed class Reader(LedgerId id, ILedgerReader inner) : ILedgerReader
+    private sealed class Reader(LedgerId id, ILedgerReader inner) : ForwardingLedgerReader(inner)
     {
-        public LedgerId Id => id;
-
-        public ReadOnlyMemory<byte> Metadata => inner.Metadata;
-
-        public bool IsClosed => inner.IsClosed;
-
-        public EntryId LastAddConfirmed => inner.LastAddConfirmed;
-
-        public ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default) =>
-            inner.ReadAsync(entry, cancellationToken);
-
-        public IAsyncEnumerable<LedgerEntry> ReadAsync(EntryId first, EntryId last, CancellationToken cancellationToken = default) =>
-            inner.ReadAsync(first, last, cancellationToken);
-
-        public ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default) =>
-            inner.WaitAsync(entry, cancellationToken);
+        public override LedgerId Id => id;
     }
 }

@@ -58,15 +58,8 @@ internal sealed class PluginCopies(StoredBook from, StoredBook to)
 
     private async ValueTask<long> CopyAsync(LedgerId ledger, CancellationToken cancellationToken)
     {
-        ILedgerReader reader;
-        try
-        {
-            reader = await from.Ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
-        {
+        if (await from.Ledgers.TryOpenAsync(ledger, cancellationToken).ConfigureAwait(false) is not { } reader)
             return Missing;
-        }
         if (LedgerOrigin.TryRead(reader.Metadata.Span) is { Purpose: not LedgerPurpose.Plugin })
             return Missing;
         var writer = await to.CreatePluginLedgerAsync(cancellationToken).ConfigureAwait(false);

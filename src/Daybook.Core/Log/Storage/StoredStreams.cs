@@ -19,22 +19,11 @@ internal sealed class StoredStreams(StoredBook storage, Scheduler scheduler)
     /// <param name="visit">Returns whether to continue.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>False if a visit ended the search, or a journal is damaged. Its owner reports the damage.</returns>
-    public async ValueTask<bool> VisitAllAsync(Func<StoredPartition, ValueTask<bool>> visit, CancellationToken cancellationToken)
-    {
-        try
+    public ValueTask<bool> VisitAllAsync(Func<StoredPartition, ValueTask<bool>> visit, CancellationToken cancellationToken) =>
+        new BoundedSearch(storage).InAllAsync(async journal =>
         {
-            await foreach (var journal in storage.ReadJournalsAsync(cancellationToken).Where(each => each.HasLedgers).ConfigureAwait(false))
-            {
-                var partition = await StoredPartition.ReplayStreamsAsync(storage, journal.Partition, scheduler, cancellationToken)
-                    .ConfigureAwait(false);
-                if (partition is not null && !await visit(partition).ConfigureAwait(false))
-                    return false;
-            }
-            return true;
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger or ErrorCode.Truncated)
-        {
-            return false;
-        }
-    }
+            var partition = await StoredPartition.ReplayStreamsAsync(storage, journal.Partition, scheduler, cancellationToken)
+                .ConfigureAwait(false);
+            return partition is null || await visit(partition).ConfigureAwait(false);
+        }, cancellationToken);
 }

@@ -40,14 +40,11 @@ internal sealed class EventlessTenants(int listedRecords = 250_000)
         }
         var cursor = new JournalCursor(journal, from < manifest.Start ? manifest.Start : from);
         await using var closing = cursor.ConfigureAwait(false);
-        for (var mayGrow = true; cursor.Next < end;)
-        {
-            if (await cursor.ReadAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
-                Add(entry, names);
-            else // the store's reader may learn a little later than the owner that an entry is durable
-                mayGrow = mayGrow ? await cursor.WaitAsync(cancellationToken).ConfigureAwait(false) : throw new DaybookException(
-                    ErrorCode.Unavailable, $"The journal has changed before offset {end} while its tenants were listed. Try again.");
-        }
+        while (await cursor.ReadDurableAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
+            Add(entry, names);
+        if (cursor.Next < end)
+            throw new DaybookException(
+                ErrorCode.Unavailable, $"The journal has changed before offset {end} while its tenants were listed. Try again.");
     }
 
     private static void Add(RunBlock block, HashSet<string> names)

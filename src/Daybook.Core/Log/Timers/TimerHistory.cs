@@ -66,7 +66,9 @@ internal sealed class TimerHistory(PartitionId partition, JournalReader journal)
         await using var closing = cursor.ConfigureAwait(false);
         while (Continues(cut, end))
         {
-            foreach (var recorded in CommittedIn(await NextEntryAsync(cursor, end, cancellationToken).ConfigureAwait(false), cut, end))
+            var entry = await cursor.ReadDurableAsync(end, cancellationToken).ConfigureAwait(false) ?? throw new DaybookException(
+                ErrorCode.Corrupted, $"The journal of partition {partition} ends before offset {cursor.Next}, though {end} is durable.");
+            foreach (var recorded in CommittedIn(entry, cut, end))
                 yield return recorded;
         }
     }
@@ -74,19 +76,6 @@ internal sealed class TimerHistory(PartitionId partition, JournalReader journal)
     private bool Continues(JournalOffset cut, JournalOffset end) => Next < end && (Next < cut || IsAnyPreparedBefore(cut));
 
     private bool IsAnyPreparedBefore(JournalOffset cut) => _prepared.Values.Any(prepared => prepared.At < cut);
-
-    /// <summary>The store's reader may learn a little late what is durable.</summary>
-    private async ValueTask<JournalEntry> NextEntryAsync(JournalCursor cursor, JournalOffset end, CancellationToken cancellationToken)
-    {
-        for (var mayGrow = true; ; mayGrow = await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
-        {
-            if (await cursor.ReadAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
-                return entry;
-            if (!mayGrow)
-                throw new DaybookException(ErrorCode.Corrupted,
-                    $"The journal of partition {partition} ends before offset {cursor.Next}, though {end} is durable.");
-        }
-    }
 
     private List<RecordedEvent> CarriedIn(JournalEntry entry)
     {

@@ -136,7 +136,7 @@ internal sealed class PartitionFeed(
         var cursor = _cursors.Take(from);
         try
         {
-            var batch = await ReadAsync(cursor, read, cancellationToken).ConfigureAwait(false);
+            var batch = await cursor.ReadDurableAsync(read, cancellationToken).ConfigureAwait(false);
             await _cursors.KeepAsync(cursor).ConfigureAwait(false);
             return batch;
         }
@@ -144,20 +144,6 @@ internal sealed class PartitionFeed(
         {
             await cursor.DisposeAsync().ConfigureAwait(false);
             throw;
-        }
-    }
-
-    /// <summary>What is durable can be read, though the store's reader may hear of it a little later.</summary>
-    private async ValueTask<T> ReadAsync<T>(FeedCursor cursor, Func<FeedCursor, ValueTask<T?>> read, CancellationToken cancellationToken)
-        where T : class
-    {
-        for (var mayGrow = true; ; mayGrow = await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
-        {
-            if (await read(cursor).ConfigureAwait(false) is { } batch)
-                return batch;
-            if (!mayGrow)
-                throw new DaybookException(ErrorCode.Corrupted,
-                    $"The journal of partition {partition} ends before offset {cursor.Next}, though {Head} is durable.");
         }
     }
 }

@@ -38,17 +38,6 @@ internal sealed class RejectedScan(string? tenant, RejectedFilter filter)
         return new([.. found.Take(RejectedQuery.MaxCommands).Select(each => each.Command)]) { Next = next > start ? next : null };
     }
 
-    /// <summary>The store's reader may learn a little later than the owner that an entry is durable.</summary>
-    private static async ValueTask<JournalEntry?> NextAsync(JournalCursor cursor, JournalOffset end, CancellationToken cancellationToken)
-    {
-        for (var mayGrow = true; ; mayGrow = await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
-        {
-            var entry = await cursor.ReadAsync(end, cancellationToken).ConfigureAwait(false);
-            if (entry is not null || cursor.Next >= end || !mayGrow)
-                return entry;
-        }
-    }
-
     private Stack<(long Offset, RejectedCommand Command)> NewestFirst(JournalEntry entry, long oldest, long end)
     {
         var (found, offset) = (new Stack<(long Offset, RejectedCommand Command)>(), entry.Frame.First.Value);

@@ -54,7 +54,7 @@ internal sealed class KeptValues(RedactionPlan plan, EventCodec codec)
             return false;
         foreach (var stream in _wanted)
         {
-            var events = partitions.RemainingEventsAsync(new StreamId(stream), cancellationToken);
+            var events = partitions.KeptEventsAsync(new StreamId(stream), cancellationToken);
             _firstVersions[stream] = await ReadAsync(events, cancellationToken).ConfigureAwait(false);
         }
         _wanted.Clear();

@@ -1,6 +1,7 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
@@ -35,8 +36,7 @@ internal sealed class SnapshotRedaction(RedactionPlan plan, RemovalContext conte
             return stored;
 
         // A read through the partition would wait for the stream's lock, whose holder may be waiting for this state.
-        var events = context.Owner.Reads.Streams.BackwardsAsync(stream, view, view.Version, cancellationToken)
-            .UntilDeletedAsync(cancellationToken);
+        var events = context.Owner.Reads.Streams.BackwardsAsync(stream, view, view.Version, cancellationToken).UntilTruncated();
         var check = await _kept.CheckOfStateAsync(stream, version, events, cancellationToken).ConfigureAwait(false);
         return plan.Old.Mask(stored.State.Span, Reach.All, check) is { } masked ? stored with { State = masked } : stored;
     }

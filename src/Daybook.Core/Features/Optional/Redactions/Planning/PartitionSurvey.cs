@@ -49,19 +49,11 @@ internal sealed class PartitionSurvey(RedactionScope scope, IReadOnlyList<IDataP
     private async ValueTask ReadJournalAsync(JournalCursor cursor, JournalOffset end, CancellationToken cancellationToken)
     {
         await using var disposing = cursor.ConfigureAwait(false);
-        for (var mayGrow = true; cursor.Next < end;)
-        {
-            if (await cursor.ReadAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
-            {
-                await ExamineAsync(StoredRecords.Of(entry), cancellationToken).ConfigureAwait(false);
-                mayGrow = true;
-                continue;
-            }
-
-            // The store's reader may learn a little later than the owner that an entry is durable.
-            mayGrow = mayGrow ? await cursor.WaitAsync(cancellationToken).ConfigureAwait(false) : throw new DaybookException(
+        while (await cursor.ReadDurableAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
+            await ExamineAsync(StoredRecords.Of(entry), cancellationToken).ConfigureAwait(false);
+        if (cursor.Next < end)
+            throw new DaybookException(
                 ErrorCode.Corrupted, $"The journal of partition {scope.Context.Partition} ends before offset {end}, which is durable.");
-        }
     }
 
     private async ValueTask ExamineAsync(StoredRecords records, CancellationToken cancellationToken)

@@ -71,7 +71,7 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
         {
             var (_, state) = await partitions.ReadStateAsync(stream, model, null, cancellationToken).ConfigureAwait(false);
             var stored = state is null ? [] : model.Form.Serialized(state).ToArray();
-            var events = partitions.RemainingEventsAsync(stream, cancellationToken);
+            var events = partitions.KeptEventsAsync(stream, cancellationToken);
             var check = await new KeptValues(plan, model.Codec)
                 .CheckOfStateAsync(stream.Value, long.MaxValue, events, cancellationToken).ConfigureAwait(false);
             var masked = plan.Old.Mask(stored, Reach.All, check);

@@ -11,7 +11,7 @@ internal sealed class StreamCopies(IReadOnlyList<FieldChoice> chosen)
     public async ValueTask ReadAsync(IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken)
     {
         var isEmpty = true;
-        await foreach (var recorded in partitions.RemainingEventsAsync(stream, cancellationToken).ConfigureAwait(false))
+        await foreach (var recorded in partitions.KeptEventsAsync(stream, cancellationToken).ConfigureAwait(false))
         {
             isEmpty = false;
             Add(recorded);
