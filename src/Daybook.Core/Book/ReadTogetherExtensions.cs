@@ -77,6 +77,6 @@ public static class ReadTogetherExtensions
             : book.ReadTogetherAsync<TState>(keys.Cast<object>(), cancellationToken);
     }
 
-    private static Aggregate<TState> As<TState>(Aggregate<object> read)
+    internal static Aggregate<TState> As<TState>(Aggregate<object> read)
         where TState : class => new(read.Stream, read.Version, (TState?)read.State);
 }

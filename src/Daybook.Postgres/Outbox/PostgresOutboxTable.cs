@@ -84,7 +84,7 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table,
     {
         var connection = await ConnectAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = connection.ConfigureAwait(false);
-        using var command = Command(connection, $"select key, content from {table} where key >= $1 order by key limit $2", [first, limit]);
+        using var command = connection.Command($"select key, content from {table} where key >= $1 order by key limit $2", first, limit);
         var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await using var reading = reader.ConfigureAwait(false);
         while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
@@ -99,14 +99,6 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table,
 
     public Task DeleteAsync(IReadOnlyList<string> keys, CancellationToken cancellationToken) =>
         RunAsync($"delete from {table} where key = any($1)", [keys.ToArray()], cancellationToken);
-
-    private static NpgsqlCommand Command(NpgsqlConnection connection, string sql, object[] values)
-    {
-        var command = new NpgsqlCommand(sql, connection);
-        foreach (var value in values)
-            command.Parameters.Add(new NpgsqlParameter { Value = value });
-        return command;
-    }
 
     private static DaybookException OtherTable(NpgsqlConnection connection) => new(ErrorCode.InvalidArgument,
         $"The transaction is in the database '{connection.Database}' on '{connection.Host}', but the outbox is in another " +
@@ -132,7 +124,7 @@ internal sealed class PostgresOutboxTable(NpgsqlDataSource source, string table,
     {
         var connection = await ConnectAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = connection.ConfigureAwait(false);
-        using var command = Command(connection, sql, values);
+        using var command = connection.Command(sql, values);
         return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -101,16 +101,9 @@ internal sealed class ListPausesQuery(PartitionId partition) : RpcRequest<IReadO
         return [.. record.Consumers.Select(each => new PausedConsumer(each.Name, each.Since, each.Reason))];
     }
 
-    public override IReadOnlyList<PausedConsumer> ReadResponse(ref RecordDecoder decoder)
-    {
-        var all = new PausedConsumer[decoder.ReadCountOf(LeastPauseBytes)];
-        for (var i = 0; i < all.Length; i++)
-        {
-            all[i] = new(decoder.ReadText(), new DateTimeOffset(decoder.ReadInt64(), TimeSpan.Zero),
-                decoder.ReadText() is [_, ..] reason ? reason : null);
-        }
-        return all;
-    }
+    public override IReadOnlyList<PausedConsumer> ReadResponse(ref RecordDecoder decoder) =>
+        decoder.ReadList(LeastPauseBytes, static (ref decoder) => new PausedConsumer(
+            decoder.ReadText(), new DateTimeOffset(decoder.ReadInt64(), TimeSpan.Zero), decoder.ReadText() is [_, ..] why ? why : null));
 
     protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<PausedConsumer> response)
     {

@@ -30,25 +30,18 @@ internal sealed class DeadLettersQuery(PartitionId partition, string? reaction) 
     public override ValueTask<IReadOnlyList<DeadLetter>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.DeadLetters.ListAsync(reaction, cancellationToken);
 
-    public override IReadOnlyList<DeadLetter> ReadResponse(ref RecordDecoder decoder)
-    {
-        var letters = new DeadLetter[decoder.ReadCountOf(LeastBytes)];
-        for (var i = 0; i < letters.Length; i++)
+    public override IReadOnlyList<DeadLetter> ReadResponse(ref RecordDecoder decoder) =>
+        decoder.ReadList(LeastBytes, static (ref decoder) => new DeadLetter
         {
-            letters[i] = new DeadLetter
-            {
-                Reaction = decoder.ReadText(),
-                Stream = decoder.ReadStream(),
-                Version = new StreamVersion(decoder.ReadVarint()),
-                Type = decoder.ReadText(),
-                Id = decoder.ReadGuid(),
-                Attempts = decoder.ReadCount(),
-                FailedAt = decoder.ReadTime(),
-                Error = decoder.ReadText(),
-            };
-        }
-        return letters;
-    }
+            Reaction = decoder.ReadText(),
+            Stream = decoder.ReadStream(),
+            Version = new StreamVersion(decoder.ReadVarint()),
+            Type = decoder.ReadText(),
+            Id = decoder.ReadGuid(),
+            Attempts = decoder.ReadCount(),
+            FailedAt = decoder.ReadTime(),
+            Error = decoder.ReadText(),
+        });
 
     protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<DeadLetter> response)
     {

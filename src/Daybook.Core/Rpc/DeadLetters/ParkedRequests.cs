@@ -25,16 +25,9 @@ internal sealed class ParkedLettersQuery(PartitionId partition, string subscript
     public override ValueTask<List<ParkedRecord>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Parked.ListAsync(subscription, cancellationToken);
 
-    public override List<ParkedRecord> ReadResponse(ref RecordDecoder decoder)
-    {
-        var all = new List<ParkedRecord>(decoder.ReadCountOf(LeastBytes));
-        for (var left = all.Capacity; left > 0; left--)
-        {
-            all.Add(new ParkedRecord(decoder.ReadCount(), decoder.ReadVarint(), decoder.ReadStream().Value, decoder.ReadVarint(),
-                decoder.ReadText(), decoder.ReadTime()));
-        }
-        return all;
-    }
+    public override List<ParkedRecord> ReadResponse(ref RecordDecoder decoder) =>
+        [.. decoder.ReadList(LeastBytes, static (ref decoder) => new ParkedRecord(decoder.ReadCount(), decoder.ReadVarint(),
+            decoder.ReadStream().Value, decoder.ReadVarint(), decoder.ReadText(), decoder.ReadTime()))];
 
     protected override void WriteResponse(RecordEncoder encoder, List<ParkedRecord> response)
     {

@@ -18,7 +18,7 @@ public static class AsOfExtensions
         where TState : class
     {
         ArgumentNullException.ThrowIfNull(book);
-        return As<TState>((await book.ReadTogetherAsOfAsync([(typeof(TState), key)], time, cancellationToken).ConfigureAwait(false))[0]);
+        return ReadTogetherExtensions.As<TState>((await book.ReadTogetherAsOfAsync([(typeof(TState), key)], time, cancellationToken).ConfigureAwait(false))[0]);
     }
 
     /// <summary>
@@ -37,7 +37,7 @@ public static class AsOfExtensions
         ArgumentNullException.ThrowIfNull(book);
         var read = await book.ReadTogetherAsOfAsync([(typeof(TFirst), first), (typeof(TSecond), second)], time, cancellationToken)
             .ConfigureAwait(false);
-        return (As<TFirst>(read[0]), As<TSecond>(read[1]));
+        return (ReadTogetherExtensions.As<TFirst>(read[0]), ReadTogetherExtensions.As<TSecond>(read[1]));
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ public static class AsOfExtensions
         ArgumentNullException.ThrowIfNull(keys);
         var read = await book.ReadTogetherAsOfAsync([.. keys.Select(static key => (typeof(TState), key))], time, cancellationToken)
             .ConfigureAwait(false);
-        return [.. read.Select(As<TState>)];
+        return [.. read.Select(ReadTogetherExtensions.As<TState>)];
     }
 
     /// <summary>
@@ -78,7 +78,4 @@ public static class AsOfExtensions
             ? throw new ArgumentException($"'{key}' is one key. Pass a list of keys, or call {nameof(ReadAsOfAsync)}.", nameof(keys))
             : book.ReadTogetherAsOfAsync<TState>(keys.Cast<object>(), time, cancellationToken);
     }
-
-    private static Aggregate<TState> As<TState>(Aggregate<object> read)
-        where TState : class => new(read.Stream, read.Version, (TState?)read.State);
 }

@@ -33,13 +33,9 @@ internal sealed class DatedRecordsRpc(PartitionId partition, StreamId stream, As
             (at, token) => AsOfReader.Of(local).ListAsync(stream.Value, view, at, token), point, cancellationToken).ConfigureAwait(false);
     }
 
-    public override List<DatedRecord> ReadResponse(ref RecordDecoder decoder)
-    {
-        var records = new List<DatedRecord>();
-        for (var left = decoder.ReadCountOf(LeastRecordBytes); left > 0; left--)
-            records.Add(new(decoder.ReadVarint(), new CommandId(decoder.ReadGuid()), decoder.ReadVarint(), decoder.ReadVarint()));
-        return records;
-    }
+    public override List<DatedRecord> ReadResponse(ref RecordDecoder decoder) =>
+        [.. decoder.ReadList(LeastRecordBytes, static (ref decoder) =>
+            new DatedRecord(decoder.ReadVarint(), new CommandId(decoder.ReadGuid()), decoder.ReadVarint(), decoder.ReadVarint()))];
 
     protected override void WriteResponse(RecordEncoder encoder, List<DatedRecord> response)
     {

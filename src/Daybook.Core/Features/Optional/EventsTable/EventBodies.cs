@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using Daybook.Core.Model;
+using Daybook.Core.Operations;
 using Daybook.Core.Serialization;
 using Daybook.Projections;
 
@@ -48,7 +49,7 @@ internal sealed class EventBodies
     /// <returns>Null if the event has no JSON form.</returns>
     public byte[]? Of(RecordedEvent recorded)
     {
-        var json = IsJson(recorded.ContentType) ? StorableJson.Of(recorded.Data.Span) : null;
+        var json = JsonBodies.IsJsonType(recorded.ContentType) ? StorableJson.Of(recorded.Data.Span) : null;
         var isObject = json is not null && json.AsSpan().TrimStart(" \t\r\n"u8) is [(byte)'{', ..];
         if (!isObject && _codec.Serializer is not JsonEventSerializer && recorded.ContentType is null)
             return Converted(recorded); // a few bytes of another format may look like a JSON value
@@ -56,9 +57,6 @@ internal sealed class EventBodies
             return isObject ? Without(json!, members.Names) : null;
         return isObject && json.AsSpan().IndexOf("\"$personal\""u8) >= 0 ? Without(json!, []) : json;
     }
-
-    private static bool IsJson(string? contentType) =>
-        contentType is null || contentType.Split(';')[0].TrimEnd().EndsWith("json", StringComparison.OrdinalIgnoreCase);
 
     private static byte[] Without(byte[] json, HashSet<string> personal)
     {

@@ -58,18 +58,10 @@ internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVe
 
     public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) => ReadPage(ref decoder, Partition, stream);
 
-    public static List<RecordedEvent> ReadPage(ref RecordDecoder decoder, PartitionId partition, StreamId stream)
-    {
-        var events = new List<RecordedEvent>(decoder.ReadCountOf(SentEvent.LeastBytes));
-        for (var left = events.Capacity; left > 0; left--)
-            events.Add(SentEvent.Read(ref decoder, partition, stream));
-        return events;
-    }
+    public static List<RecordedEvent> ReadPage(ref RecordDecoder decoder, PartitionId partition, StreamId stream) =>
+        [.. decoder.ReadList(SentEvent.LeastBytes, (ref decoder) => SentEvent.Read(ref decoder, partition, stream))];
 
-    public static void WritePage(RecordEncoder encoder, List<RecordedEvent> page)
-    {
-        encoder.WriteList(page, static (encoder, recorded) => SentEvent.Write(encoder, recorded));
-    }
+    public static void WritePage(RecordEncoder encoder, List<RecordedEvent> page) => encoder.WriteList(page, SentEvent.Write);
 
     protected override void WriteResponse(RecordEncoder encoder, List<RecordedEvent> response) => WritePage(encoder, response);
 }
