@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Daybook.Cli.Books;
 using Daybook.Cli.Removals;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
@@ -69,15 +70,12 @@ internal static class AggregateCommands
         foreach (var option in more.OfType<Option>())
             command.Options.Add(option);
         tenant.AddTo(command);
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var (stream, error) = (tenant.Stream(words, words.GetRequiredValue(key)), words.InvocationConfiguration.Error);
             StatesAt statesAt = versions => book.StatesAsync(stream, versions, words.GetValue(application),
                 ApplicationContext.LoadApplication, warning => error.WriteLine($"daybook: {warning}"), token);
             return await run(statesAt, words).ConfigureAwait(false);
         });
-        return command;
     }
 }

@@ -5,7 +5,7 @@ namespace Daybook.Cli.Books;
 /// <summary>The options that name a book whose ledgers are read: one in a folder that no process has open, or one on a server, which may
 /// be in use. It is not taken over.</summary>
 /// <param name="orElse">Describes what else the option takes, after a comma; null for nothing.</param>
-internal sealed class BookPlace(string? orElse = null)
+internal sealed class BookPlace(string? orElse = null) : IBookPlace<AttachedBook>
 {
     private readonly Option<string?> _book =
         new("--book") { HelpName = "PLACE", Required = true, Description = $"The book: {AddressSchemes.Stores}{orElse}." };

@@ -17,31 +17,25 @@ internal static class SideEffectCommands
     {
         var place = new ViewedPlace(variable);
         var command = new Command("status", "Show whether reactions, outlets and timers run. Exits with 1 if they are off.");
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var areOff = await book.AreSideEffectsOffAsync(token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(areOff ? AreOff : "Reactions, outlets and timers are on.")
                 .ConfigureAwait(false);
             return areOff ? 1 : 0;
-        });
-        return command;
+        }, readsAll: false);
     }
 
     private static Command On()
     {
         var place = new BookPlace { IsWritable = true };
         var command = new Command("on", "Start reactions, outlets and timers. They catch up on all that happened while they were off.");
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(await book.Stored.TurnOnSideEffectsAsync(token).ConfigureAwait(false)
                 ? "Reactions, outlets and timers are now on. Running processes need no restart."
                 : "Reactions, outlets and timers were already on. Nothing was changed.").ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 }

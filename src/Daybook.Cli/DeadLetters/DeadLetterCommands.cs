@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
@@ -35,16 +36,13 @@ internal sealed class DeadLetterCommands
         var reaction = new Argument<string?>("reaction") { Description = "Only this reaction.", Arity = ArgumentArity.ZeroOrOne };
         var list = new Command("list", "List dead letters. Exits with 1 if there are any.") { reaction };
         _tenant.AddTo(list);
-        place.AddTo(list);
         _report.AddTo(list);
-        list.SetAction(async (words, token) =>
+        return list.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var letters = await OfTenantAsync(book, words.GetValue(reaction), words, token).ConfigureAwait(false);
             await _report.WriteAsync(words, letters, "No dead letters found.").ConfigureAwait(false);
             return letters.Count == 0 ? 0 : 1;
         });
-        return list;
     }
 
     private Command Replay(NodePlace node) => Acting(

@@ -25,17 +25,14 @@ internal static class BenchCommand
         var report = new Report<Measure>(each => string.Create(CultureInfo.InvariantCulture, $"{each.Name}: {each.Value:N2} {each.Unit}"));
         var command = new Command("bench",
             "Measure the speed of durable writes to a book's store. It takes a few seconds and does not change the book.");
-        place.AddTo(command);
         report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var found = place.Find(words) is BookAddress.InFolder { Folder: var folder }
                 ? await MeasureFolderAsync(folder, token).ConfigureAwait(false)
                 : await MeasureAsync(book.Own, token).ConfigureAwait(false);
             await report.WriteAsync(words, found).ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 
     /// <summary>Measures a scratch store on the same disk, so that the book's own files do not change.</summary>

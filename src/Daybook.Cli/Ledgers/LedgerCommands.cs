@@ -28,18 +28,15 @@ internal static class LedgerCommands
             ("gone", each => each.Gone is { Count: > 0 } gone ? string.Join(", ", gone) : null),
             ("missing copies", each => each.MissingCopies));
         var command = new Command("list", "List the ledgers. Exits with 1 if a bookie is down or copies are missing.");
-        place.AddTo(command);
         report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var found = new List<LedgerRow>();
             await foreach (var ledger in LedgerReport.ReadAllAsync(book.Stored, token).ConfigureAwait(false))
                 found.Add(LedgerRow.Of(ledger, await book.Ledgers.OpenAsync(ledger.Ledger, token).ConfigureAwait(false)));
             await report.WriteAsync(words, found, "No ledgers found.").ConfigureAwait(false);
             return found.Exists(each => each.Gone is { Count: > 0 } || each.MissingCopies > 0) ? 1 : 0;
         });
-        return command;
     }
 
     private static Command Show()

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Core.Features;
@@ -22,11 +23,9 @@ internal static class RejectionsCommand
         {
             stream, tenant, limit, until,
         };
-        place.AddTo(command);
         report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var (commands, hasMore, notes) = await book.RejectionsAsync(token,
                 ("stream", words.GetRequiredValue(stream)), ("tenant", words.GetValue(tenant)),
                 ("limit", words.GetValue(limit)?.ToString(CultureInfo.InvariantCulture)),
@@ -38,7 +37,6 @@ internal static class RejectionsCommand
                 hasMore ? notes.Append("There may be older ones. Raise --limit, or pass --until.") : notes).ConfigureAwait(false);
             return commands.Count > 0 ? 0 : 1;
         });
-        return command;
     }
 
     private static Report<OutcomeReport> CreateReport() => new(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Core.Features;
@@ -25,11 +26,9 @@ internal static class TimelineCommand
         {
             correlation, tenant, all,
         };
-        place.AddTo(command);
         report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var (commands, hasMore, notes) = await book.TimelineAsync(token,
                 ("correlation", words.GetRequiredValue(correlation)), ("tenant", words.GetValue(tenant)),
                 ("records", words.GetValue(all) ? long.MaxValue.ToString(CultureInfo.InvariantCulture) : null)).ConfigureAwait(false);
@@ -39,7 +38,6 @@ internal static class TimelineCommand
                 hasMore ? notes.Append(words.GetValue(all) ? Stopped : $"{Stopped} Pass --all.") : notes).ConfigureAwait(false);
             return commands.Count > 0 ? 0 : 1;
         });
-        return command;
     }
 
     private static IEnumerable<string> Lines(IReadOnlyCollection<OutcomeReport> commands)

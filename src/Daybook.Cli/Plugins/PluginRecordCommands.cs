@@ -20,17 +20,14 @@ internal static class PluginRecordCommands
         var report = new Report<AgreedPlugin>(
             ("plugin", each => each.Name), ("version", each => each.Version), ("ledger", each => each.Ledger),
             ("previous", each => each.Previous?.Version));
-        place.AddTo(command);
         report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false);
             var record = await AgreedPlugins.ReadAsync(book.Stored, token).ConfigureAwait(false);
             await report.WriteAsync(words, record?.Plugins.Serving ?? [], record is null ? NoRecord : "The record lists no plugins.")
                 .ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 
     private static Command Replace()
@@ -41,17 +38,14 @@ internal static class PluginRecordCommands
         {
             folder, confirmation.Option,
         };
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             await confirmation.RequireAsync(words, "The replacement", "Type 'replace' to replace all recorded plugins.", "replace")
                 .ConfigureAwait(false);
             var recorded = await PluginRepair.ReplaceAsync(book.Stored, words.GetRequiredValue(folder), token).ConfigureAwait(false);
             var names = string.Join(", ", recorded.Serving.Select(plugin => $"{plugin.Name} {plugin.Version}"));
             await words.InvocationConfiguration.Output.WriteLineAsync($"Recorded {names}. Start the nodes.").ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 
     private static Command Remove()
@@ -61,15 +55,12 @@ internal static class PluginRecordCommands
         {
             confirmation.Option,
         };
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             await confirmation.RequireAsync(words, "The removal", "Type 'remove' to remove the record of plugins.", "remove")
                 .ConfigureAwait(false);
             var result = await PluginRepair.RemoveAsync(book.Stored, token).ConfigureAwait(false) ? "Removed." : "Nothing was changed.";
             await words.InvocationConfiguration.Output.WriteLineAsync($"{result} {NoRecord}").ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Core.Operations;
@@ -22,13 +23,10 @@ internal sealed class PauseCommands(
             ("name", each => each.Name), ("since", each => each.Since), ("reason", each => each.Reason));
         var command = new Command("pauses", "List the projections, reactions and outlets that are paused.");
         report.AddTo(command);
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             await report.WriteAsync(words, await book.PausesAsync(token).ConfigureAwait(false), "Nothing is paused.").ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 
     public Command Pause()

@@ -44,14 +44,11 @@ internal static class ReactionCommands
         {
             name,
         };
-        place.AddTo(retire);
-        retire.SetAction(async (words, token) =>
+        return retire.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             await ConsumerRegistry.Of(book.Stored).RetireReactionAsync(words.GetRequiredValue(name), token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync($"'{words.GetRequiredValue(name)}' is retired.")
                 .ConfigureAwait(false);
-        });
-        return retire;
+        }, readsAll: false);
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 
@@ -16,10 +17,8 @@ internal static class SubscriptionCommands
             ("name", row => row.Name), ("subscribers", row => row.Subscribers), ("lag", row => row.Behind), ("parked", row => row.Parked),
             ("problem", row => row.Problem));
         report.AddTo(list);
-        place.AddTo(list);
-        list.SetAction(async (words, token) =>
+        list.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var rows = await book.SubscriptionsAsync(token).ConfigureAwait(false);
             await report.WriteAsync(words, rows, "No subscriptions found.").ConfigureAwait(false);
             return rows.Any(row => row.Problem is not null) ? 1 : 0;
@@ -32,14 +31,11 @@ internal static class SubscriptionCommands
         var place = new ViewedPlace(variable, isWritable: true);
         var name = new Argument<string>("name") { Description = "The subscription." };
         var retire = new Command("retire", "Delete an unused subscription, with its position and its parked events.") { name };
-        place.AddTo(retire);
-        retire.SetAction(async (words, token) =>
+        return retire.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var given = words.GetRequiredValue(name);
             await book.RetireSubscriptionAsync(given, token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync($"'{given}' is retired.").ConfigureAwait(false);
-        });
-        return retire;
+        }, readsAll: false);
     }
 }

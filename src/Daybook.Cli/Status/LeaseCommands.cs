@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 
@@ -15,16 +16,14 @@ internal static class LeaseCommands
         var report = new Report<LeaseRow>(
             ("partition", each => each.Partition), ("epoch", each => each.Epoch), ("owner", each => each.Owner));
         var list = new Command("list", "Show the owner and epoch of each partition. Exits with 1 if one has no owner.");
-        place.AddTo(list);
         report.AddTo(list);
-        list.SetAction(async (words, token) =>
+        list.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var partitions = await book.PartitionsAsync(withJournals: false, token).ConfigureAwait(false);
             var leases = partitions.Select(each => new LeaseRow(each.Partition, each.Owner, each.Epoch)).ToList();
             await report.WriteAsync(words, leases).ConfigureAwait(false);
             return leases.All(lease => lease.Owner is not null) ? 0 : 1;
-        });
+        }, readsAll: false);
         return new Command("leases", "Show partition leases.") { list };
     }
 

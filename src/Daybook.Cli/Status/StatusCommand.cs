@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Copies;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
@@ -19,19 +20,16 @@ internal static class StatusCommand
             ("ledgers", each => each.Ledgers), ("to replay", each => each.Replayed), ("owner", each => each.Owner),
             ("address", each => each.Address));
         var command = new Command("status", "Show the owner, its address and the journal range of each partition, and the placement rule.");
-        place.AddTo(command);
         report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var partitions = await book.PartitionsAsync(withJournals: true, token).ConfigureAwait(false);
             await report.WriteAsync(words, partitions).ConfigureAwait(false);
             if (!report.IsJson(words) && partitions[0].Placement is var rule && rule != PlacementRule.Spread.ToString())
                 await words.InvocationConfiguration.Output.WriteLineAsync($"Placement rule: {rule}").ConfigureAwait(false);
             if (await AreSideEffectsOffAsync(book, token).ConfigureAwait(false))
                 await words.InvocationConfiguration.Error.WriteLineAsync(SideEffectCommands.AreOff).ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 
     private static async Task<bool> AreSideEffectsOffAsync(BookOperations book, CancellationToken cancellationToken)

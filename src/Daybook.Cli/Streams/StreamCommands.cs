@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Events;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
@@ -23,11 +24,9 @@ internal static class StreamCommands
             ("partition", each => each.Partition));
         var command = new Command("list", "List streams and their event counts.") { prefix };
         tenant.AddTo(command);
-        place.AddTo(command);
         report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             book.OnlyTenant = tenant.Name(words);
             var (start, isOfTenant) = (tenant.Prefix(words, words.GetRequiredValue(prefix)), tenant.Filter(words));
             using var found = new SortedStreams(SortedStreams.WithinHeap);
@@ -40,7 +39,6 @@ internal static class StreamCommands
             await report.WriteAsync(words, found,
                 start.Length == 0 ? "No streams found." : $"No streams found with the prefix '{start}'.").ConfigureAwait(false);
         });
-        return command;
     }
 
     private static Command Read(Func<string, string?> variable)
@@ -52,15 +50,12 @@ internal static class StreamCommands
         var last = new Option<int?>("--last") { HelpName = "N", Description = "Only the last N events." };
         var command = new Command("read", "Show a stream's events, oldest first. Exits with 1 if it has none.") { name, from, last };
         tenant.AddTo(command);
-        place.AddTo(command);
         lines.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var stream = tenant.Stream(words, words.GetRequiredValue(name));
             var events = book.EventsAsync(stream, words.GetValue(from), words.GetValue(last), token);
             return await lines.WriteAsync(words, events, $"No events found in stream '{stream}'.").ConfigureAwait(false) > 0 ? 0 : 1;
         });
-        return command;
     }
 }

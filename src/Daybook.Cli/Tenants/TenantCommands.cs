@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
@@ -30,16 +31,13 @@ internal static class TenantCommands
         var report = new Report<TenantStatus>(
             ("tenant", each => each.Name), ("state", each => each.State.ToString()), ("since", each => each.Since),
             ("step", each => each.Step is null ? null : $"{each.Step}, {each.Percent} %"), ("error", each => each.Error));
-        place.AddTo(list);
         report.AddTo(list);
-        list.SetAction(async (words, token) =>
+        return list.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var tenants = await ListAsync(book, words.GetValue(tenant), token).ConfigureAwait(false);
             await report.WriteAsync(words, tenants, "No tenant has data in this book.").ConfigureAwait(false);
             return tenants.Any(each => each.Error is not null) ? 1 : 0;
         });
-        return list;
     }
 
     private static Command Delete(NodePlace node)

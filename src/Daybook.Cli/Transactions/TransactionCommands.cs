@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Core.Operations;
@@ -63,11 +64,9 @@ internal sealed class TransactionCommands
 
     private Command Command(Command command, Func<BookOperations, ParseResult, CancellationToken, Task<TransactionsReport>> run)
     {
-        _place.AddTo(command);
         _report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(_place, async (book, words, token) =>
         {
-            await using var book = await _place.OpenAsync(words, token).ConfigureAwait(false);
             var found = await run(book, words, token).ConfigureAwait(false);
             await _report.WriteAsync(words, found.Transactions, "No in-doubt transactions found.").ConfigureAwait(false);
             foreach (var partition in found.Silent)
@@ -75,7 +74,6 @@ internal sealed class TransactionCommands
                     $"daybook: Partition {partition} has no owner, so its transactions are unknown.").ConfigureAwait(false);
             return found.Transactions.Count + found.Silent.Count == 0 ? 0 : 1;
         });
-        return command;
     }
 
     private static async Task<TransactionsReport> ResolveAsync(BookOperations book, string? id, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Coordination;
@@ -38,18 +39,15 @@ internal static class UpgradeCommands
         {
             json,
         };
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var status = await book.QueryAsync<UpgradeStatus>(token).ConfigureAwait(false);
             var output = words.InvocationConfiguration.Output;
             if (words.GetValue(json))
                 await LineWriter.KeepingLayout(output).WriteLineAsync(JsonSerializer.Serialize(status, s_json)).ConfigureAwait(false);
             else
                 await LineWriter.WriteLinesAsync(output, LinesOf(status)).ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 
     private static Command Finalize(Func<string, string?> variable)
@@ -57,18 +55,15 @@ internal static class UpgradeCommands
         var place = new ViewedPlace(variable, isWritable: true);
         var command = new Command("finalize",
             "Raise the book to the newest level. This cannot be undone: older releases can no longer open it. Fails while one is running.");
-        place.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(place, async (book, words, token) =>
         {
-            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var before = await book.QueryAsync<UpgradeStatus>(token).ConfigureAwait(false);
             if (!before.IsFinalized)
                 await book.FinalizeUpgradeAsync(token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(before.IsFinalized
                 ? $"The book is already at level {before.Level}. Nothing was changed."
                 : $"The book is now at level {before.NewestLevel}. Older releases can no longer open it.").ConfigureAwait(false);
-        });
-        return command;
+        }, readsAll: false);
     }
 
     private static IEnumerable<string> LinesOf(UpgradeStatus status) =>

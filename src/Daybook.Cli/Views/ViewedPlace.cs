@@ -9,7 +9,7 @@ namespace Daybook.Cli.Views;
 /// <summary>The options that name a book to be looked at: one whose ledgers are read, or one that a node shows.</summary>
 /// <param name="variable">Looks up an environment variable.</param>
 /// <param name="isWritable">Whether the command changes the book.</param>
-internal sealed class ViewedPlace(Func<string, string?> variable, bool isWritable = false)
+internal sealed class ViewedPlace(Func<string, string?> variable, bool isWritable = false) : IBookPlace<BookOperations>
 {
     private readonly BookPlace _place =
         new(", or http://HOST:PORT for a running node that serves the dashboard") { IsWritable = isWritable };
