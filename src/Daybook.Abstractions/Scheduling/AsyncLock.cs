@@ -26,6 +26,9 @@ public sealed class AsyncLock
         _waiting = new WaitList(scheduler, _mutex);
     }
 
+    /// <summary>Whether a caller is waiting for the lock. That may have changed when it returns.</summary>
+    internal bool IsWanted => _waiting.Count > 0;
+
     /// <summary>Waits until the lock is acquired. Dispose the result to release it.</summary>
     /// <returns>An object that releases the lock when disposed.</returns>
     public async ValueTask<IDisposable> EnterAsync(CancellationToken cancellationToken = default)

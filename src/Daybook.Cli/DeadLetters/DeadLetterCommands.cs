@@ -65,13 +65,10 @@ internal sealed class DeadLetterCommands
     {
         foreach (var argument in new Argument[] { _reaction, _stream, _version })
             command.Arguments.Add(argument);
-        foreach (var option in node.Options)
-            command.Options.Add(option);
         _tenant.AddTo(command);
         _report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(node, async (book, words, token) =>
         {
-            await using var book = node.Connect(words);
             await TenantOption.WarnIfUnknownAsync(book, words, token).ConfigureAwait(false);
             var chosen = await ChosenAsync(book, words, token).ConfigureAwait(false);
             await act(book, chosen, token).ConfigureAwait(false);
@@ -88,7 +85,6 @@ internal sealed class DeadLetterCommands
                 await _report.WriteAsync(words, left).ConfigureAwait(false);
             return left.Count > 0 || (chosen.Count == 0 && words.GetValue(_stream) is not null) ? 1 : 0;
         });
-        return command;
     }
 
     private async Task<IReadOnlyList<DeadLetter>> ChosenAsync(BookOperations book, ParseResult words, CancellationToken cancellationToken)

@@ -25,8 +25,7 @@ internal sealed class DocumentCommands(NodePlace node)
     {
         var command = new Command("show", "Print the document with a key as JSON. Exits with 1 if there is none.") { _name, _key };
         _tenant.AddTo(command);
-        foreach (var option in node.Options)
-            command.Options.Add(option);
+        node.AddTo(command);
         command.SetAction(ShowAsync);
         return command;
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
 using Daybook.Cli.Reports;
 using Daybook.Jobs;
@@ -14,19 +15,15 @@ internal static class JobsCommand
     {
         var (node, report) = (new NodePlace(variable), new Report<JobStatus>(TextOf));
         var command = new Command("jobs", "List the background jobs of a running book. Exits with 1 if any is stuck or cannot be listed.");
-        foreach (var option in node.Options)
-            command.Options.Add(option);
         report.AddTo(command);
-        command.SetAction(async (words, token) =>
+        return command.Runs(node, async (book, words, token) =>
         {
-            await using var book = node.Connect(words);
             var (jobs, notes) = await book.JobsAsync(token).ConfigureAwait(false);
             await report.WriteAsync(words, jobs).ConfigureAwait(false);
             foreach (var note in notes)
                 await words.InvocationConfiguration.Error.WriteLineAsync(note).ConfigureAwait(false);
             return notes.Count > 0 || jobs.Any(job => job.IsStuck) ? 1 : 0;
         });
-        return command;
     }
 
     /// <summary>The reasons come last, where a terminal keeps them in view.</summary>

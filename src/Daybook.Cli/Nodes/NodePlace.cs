@@ -7,7 +7,7 @@ namespace Daybook.Cli.Nodes;
 /// <summary>The options that name a node of a book, for what no ledger shows.</summary>
 /// <param name="variable">Looks up an environment variable.</param>
 /// <param name="orElse">Describes what else can be named, after a comma; null for nothing.</param>
-internal sealed class NodePlace(Func<string, string?> variable, string? orElse = null)
+internal sealed class NodePlace(Func<string, string?> variable, string? orElse = null) : IBookPlace<BookOperations>
 {
     private readonly TokenOption _token = new(variable);
     private readonly Option<string?> _book = new("--book")
@@ -17,6 +17,15 @@ internal sealed class NodePlace(Func<string, string?> variable, string? orElse =
 
     /// <summary>The options.</summary>
     public IReadOnlyList<Option> Options => [_book, _token.Option];
+
+    public void AddTo(Command command)
+    {
+        foreach (var option in Options)
+            command.Options.Add(option);
+    }
+
+    public Task<BookOperations> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true) =>
+        Task.FromResult(Connect(words));
 
     /// <summary>The address that is named, of a node or not; null for none.</summary>
     public BookAddress? Find(ParseResult words) => words.GetValue(_book) is { } text ? AddressSchemes.Parse(text) : null;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
 using Daybook.Cli.Reports;
 using Daybook.Core.Operations;
@@ -22,17 +23,13 @@ internal static class PluginCommands
             ("quarantined", each => each.Quarantined.Count == 0 ? null
                 : string.Join("; ", each.Quarantined.Select(failed => $"{failed.Key}: {failed.Value.ReplaceLineEndings(" ")}"))));
         var list = new Command("list", "List a node's plugins. Exits with 1 if one of their commands is quarantined.");
-        foreach (var option in place.Options)
-            list.Options.Add(option);
         report.AddTo(list);
-        list.SetAction(async (words, token) =>
+        return list.Runs(place, async (book, words, token) =>
         {
-            await using var book = place.Connect(words);
             var plugins = await book.PluginsAsync(token).ConfigureAwait(false);
             await report.WriteAsync(words, plugins, "No plugins are loaded.").ConfigureAwait(false);
             return plugins.All(plugin => plugin.Quarantined.Count == 0) ? 0 : 1;
         });
-        return list;
     }
 
     private static Command Sign()

@@ -27,8 +27,7 @@ internal sealed class RewindCommand(NodePlace node)
         {
             _name, _since, _position, _dryRun, _confirmation.Option,
         };
-        foreach (var option in node.Options)
-            command.Options.Add(option);
+        node.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }

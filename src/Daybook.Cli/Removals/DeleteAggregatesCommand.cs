@@ -29,8 +29,7 @@ internal sealed class DeleteAggregatesCommand(NodePlace node)
         {
             _streams, _tenant, _dryRun, _confirmation.Option,
         };
-        foreach (var option in node.Options)
-            command.Options.Add(option);
+        node.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }

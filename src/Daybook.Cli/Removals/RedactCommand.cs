@@ -42,8 +42,7 @@ internal sealed class RedactCommand(NodePlace node)
         {
             _stream, _versions, _fields, _reason, _tenant, _dryRun, _doubtful, _confirmation.Option,
         };
-        foreach (var option in node.Options)
-            command.Options.Add(option);
+        node.AddTo(command);
         command.SetAction(RunAsync);
         return command;
     }

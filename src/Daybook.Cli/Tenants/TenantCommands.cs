@@ -54,18 +54,14 @@ internal static class TenantCommands
     {
         var argument = new Argument<string>("tenant") { Description = "The name of the tenant." };
         command.Arguments.Add(argument);
-        foreach (var option in node.Options)
-            command.Options.Add(option);
-        command.SetAction(async (words, token) =>
+        return command.Runs(node, async (book, words, token) =>
         {
-            await using var book = node.Connect(words);
             var tenant = words.GetRequiredValue(argument);
             await ListAsync(book, tenant, token).ConfigureAwait(false); // a wrong name fails before anything is asked
             await (confirm?.Invoke(words, tenant) ?? Task.CompletedTask).ConfigureAwait(false);
             await book.ChangeTenantAsync(command.Name, tenant, token).ConfigureAwait(false);
             return await FollowAsync(book, tenant, words.InvocationConfiguration.Output, token).ConfigureAwait(false);
         });
-        return command;
     }
 
     /// <summary>Prints the progress until the work is done or stuck. The book continues if the tool is interrupted.</summary>

@@ -51,11 +51,7 @@ internal abstract partial class BookOperations : IAsyncDisposable
     /// <summary>The events of a stream from a version on, oldest first; only the <paramref name="last"/> ones if that is given.</summary>
     public abstract IAsyncEnumerable<RecordedEvent> EventsAsync(StreamId stream, long from, int? last, CancellationToken cancellationToken);
 
-    /// <summary>Opens all events that the book has at this moment, partition by partition.</summary>
-    public Task<IAsyncEnumerable<RecordedEvent>> OpenEventsAsync(CancellationToken cancellationToken) =>
-        OpenEventsAsync(withCopies: false, default, cancellationToken);
-
-    /// <summary>The same, with a tagged event in each of its streams, and with the claims of unique values.</summary>
+    /// <summary>Opens all events, with a tagged event in each of its streams, and with the claims of unique values.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is read through a node.</exception>
     public Task<IAsyncEnumerable<RecordedEvent>> OpenEventsWithCopiesAsync(CancellationToken cancellationToken) =>
         OpenEventsAsync(withCopies: true, default, cancellationToken);

@@ -97,6 +97,6 @@ public sealed class CleanCloseTests
     private async Task<int> CountChangesAsync()
     {
         await using var stored = BookOperations.Of(new StoredBook(_ledgers, _coordinator), null, _ => default);
-        return await (await stored.OpenEventsAsync(default)).CountAsync(e => e.Type == "test.changed") - 1;
+        return await (await stored.OpenEventsAsync(withCopies: false, default, default)).CountAsync(e => e.Type == "test.changed") - 1;
     }
 }

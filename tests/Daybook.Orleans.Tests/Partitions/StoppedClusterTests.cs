@@ -27,7 +27,7 @@ public sealed class StoppedClusterTests(ITestOutputHelper output) : ClusterTest(
         await Task.WhenAll(senders);
 
         await using var stored = BookOperations.Of(new StoredBook(cluster.Ledgers, cluster.Coordinator), null, _ => default);
-        var events = await (await stored.OpenEventsAsync(default)).ToListAsync();
+        var events = await (await stored.OpenEventsAsync(withCopies: false, default, default)).ToListAsync();
         Assert.Equal(16, events.CountBy(each => each.Metadata.CommandId).Count(command => command.Value != 2)); // the fills
 
         async Task PayAsync(int from)

@@ -30,9 +30,6 @@ internal sealed partial class CommandPassage(
     /// <summary>Whether the pipeline has found that an earlier attempt was accepted, and no behavior has denied access since.</summary>
     private bool _wasAccepted;
 
-    /// <summary>The outcome of an earlier attempt, once the pipeline has found it.</summary>
-    private Outcome? _recorded;
-
     /// <summary>Behaviors and the preparation run in the command's scope, whoever sends it.</summary>
     public ValueTask<Outcome> RunAsync(CommandOptions options) =>
         TenantScope.Of(options) is var scope && scope.IsNone && !AmbientTenant.IsAnyEntered
@@ -177,7 +174,7 @@ internal sealed partial class CommandPassage(
     private Outcome Recorded(Outcome outcome)
     {
         _wasAccepted = outcome is Outcome.Accepted;
-        return _recorded = outcome;
+        return outcome;
     }
 
     private Outcome Logged(Outcome recorded, Exception failure)

@@ -58,7 +58,8 @@ internal sealed class LetterStore(ICoordinator coordinator)
     public async ValueTask CreateAsync(LetterKey key, LetterRecord letter, IReadOnlyList<string> parts, CancellationToken cancellationToken)
     {
         for (var number = 1; number < parts.Count; number++)
-            await coordinator.TryWriteAsync(key.Part(number), LetterPart.ToBytes(parts[number]), null, cancellationToken).ConfigureAwait(false);
+            await coordinator.TryWriteAsync(key.Part(number), LetterPart.ToBytes(parts[number]), null, cancellationToken)
+                .ConfigureAwait(false);
         await coordinator.TryWriteAsync(key.Head, letter.ToBytes(), null, cancellationToken).ConfigureAwait(false);
     }
 
@@ -98,8 +99,8 @@ internal sealed class LetterStore(ICoordinator coordinator)
     }
 
     /// <summary>Ends a letter, but keeps its records for a restore to a time before the replay.</summary>
-    public ValueTask MarkReplayedAsync(LetterKey key, DateTimeOffset at, CancellationToken cancellationToken) =>
-        coordinator.TryWriteAsync(key.Replayed(at), LetterPart.ToBytes(""), null, cancellationToken);
+    public async ValueTask MarkReplayedAsync(LetterKey key, DateTimeOffset at, CancellationToken cancellationToken) =>
+        await coordinator.TryWriteAsync(key.Replayed(at), LetterPart.ToBytes(""), null, cancellationToken).ConfigureAwait(false);
 
     public async ValueTask DeleteAsync(LetterEntry entry, CancellationToken cancellationToken)
     {

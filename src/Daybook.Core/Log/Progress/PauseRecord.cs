@@ -47,7 +47,8 @@ internal sealed record PauseRecord(int Format, long Revision, IReadOnlyList<Stor
             var changed = new PauseRecord(
                 NewestFormat, found.Revision + 1, [.. consumers.OrderBy(each => each.Name, StringComparer.Ordinal)]);
             var bytes = JsonSerializer.SerializeToUtf8Bytes(changed, PauseRecordJson.Default.PauseRecord);
-            if (await coordinator.TryWriteAsync(BookKeys.Pauses, bytes, record?.Version, cancellationToken).ConfigureAwait(false) is not null)
+            if (await coordinator.TryWriteAsync(BookKeys.Pauses, bytes, record?.Version, cancellationToken).ConfigureAwait(false)
+                is not null)
                 return changed;
         }
     }

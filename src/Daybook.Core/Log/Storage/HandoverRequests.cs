@@ -89,7 +89,8 @@ internal sealed class HandoverRequests(ICoordinator coordinator)
             if (change is not null && Enumerable.SequenceEqual(before, after))
                 return;
             var bytes = JsonSerializer.SerializeToUtf8Bytes(after, HandoverJson.Default.Requests);
-            if (await coordinator.TryPutAsync(BookKeys.Handovers, bytes, record?.Version, cancellationToken).ConfigureAwait(false) is not null)
+            if (await coordinator.TryPutAsync(BookKeys.Handovers, bytes, record?.Version, cancellationToken).ConfigureAwait(false)
+                is not null)
                 return;
         }
     }

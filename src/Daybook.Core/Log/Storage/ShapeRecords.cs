@@ -53,24 +53,18 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
     public async ValueTask<bool> TryAddAsync(
         ICoordinator coordinator, IEnumerable<RecordedShape> added, CancellationToken cancellationToken)
     {
-        try
+        foreach (var (index, shapes) in Pack(added.SelectMany(Split)).Index())
         {
-            foreach (var (index, shapes) in Pack(added.SelectMany(Split)).Index())
+            var keys = shapes.FindAll(shape => shape.IsOfKeys());
+            var record = new ShapeRecord(NewestFormat, shapes.FindAll(shape => !shape.IsOfKeys()))
             {
-                var keys = shapes.FindAll(shape => shape.IsOfKeys());
-                var record = new ShapeRecord(NewestFormat, shapes.FindAll(shape => !shape.IsOfKeys()))
-                {
-                    Keys = keys.Count == 0 ? null : keys,
-                };
-                var bytes = JsonSerializer.SerializeToUtf8Bytes(record, ShapeRecordJson.Default.ShapeRecord);
-                await SettledWrite.WriteAsync(coordinator, KeyOf(Count + index), bytes, null, cancellationToken).ConfigureAwait(false);
-            }
-            return true;
+                Keys = keys.Count == 0 ? null : keys,
+            };
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(record, ShapeRecordJson.Default.ShapeRecord);
+            if (await coordinator.TryWriteAsync(KeyOf(Count + index), bytes, null, cancellationToken).ConfigureAwait(false) is null)
+                return false;
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-        {
-            return false;
-        }
+        return true;
     }
 
     private static string KeyOf(int number) => string.Create(CultureInfo.InvariantCulture, $"{BookKeys.Shapes}/{number}");

@@ -19,7 +19,8 @@ internal sealed partial record StoredBook
             var period = ClaimPeriodIn(record);
             if (period is not { State: ClaimState.On or ClaimState.Always })
                 return period;
-            if (await Coordinator.TryPutAsync(record!.Key, record.Value, record.Version, cancellationToken).ConfigureAwait(false) is not null)
+            if (await Coordinator.TryPutAsync(record!.Key, record.Value, record.Version, cancellationToken).ConfigureAwait(false)
+                is not null)
                 return period;
             cancellationToken.ThrowIfCancellationRequested();
         }

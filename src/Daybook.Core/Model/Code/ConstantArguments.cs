@@ -71,9 +71,6 @@ internal sealed class ConstantArguments
 
     private static int IndexOf(Instruction each, string code) => code[^1] is >= '0' and <= '3' ? code[^1] - '0' : each.Operand;
 
-    private static List<object[]> Merge(List<object[]> one, List<object[]> other) =>
-        one.Count < other.Count ? Merge(other, one) : [.. one.Select((value, i) => i < other.Count ? [.. value.Union(other[i])] : value)];
-
     /// <summary>A catch block begins with a value that no instruction has pushed.</summary>
     private static object[][] Pop(List<object[]> stack, int count)
     {
@@ -127,12 +124,12 @@ internal sealed class ConstantArguments
         {
             foreach (var target in branches.Keys.Where(target => target <= each.Offset).ToArray())
             {
-                stack = Merge(stack, branches[target]);
+                stack = MethodFlow.Merge(stack, branches[target]);
                 branches.Remove(target);
             }
             Step(method, each, stack);
             foreach (var target in each.Targets.Where(target => target > each.Offset))
-                branches[target] = Merge(stack, branches.GetValueOrDefault(target, []));
+                branches[target] = MethodFlow.Merge(stack, branches.GetValueOrDefault(target, []));
             if (!CodeReader.FallsThrough(each))
                 stack = [];
         }

@@ -33,7 +33,7 @@ internal sealed class MethodFlow(ValueFlow flow, MethodBase method)
 
     private static bool IsTemporary(string node) => node.StartsWith('#');
 
-    private static List<string[]> Merge(List<string[]> one, List<string[]> other) =>
+    public static List<T[]> Merge<T>(List<T[]> one, List<T[]> other) =>
         one.Count < other.Count ? Merge(other, one) : [.. one.Select((value, i) => i < other.Count ? [.. value.Union(other[i])] : value)];
 
     private void Branch(int target) => _branches[target] = Merge(_stack, _branches.GetValueOrDefault(target, []));

@@ -16,11 +16,7 @@ internal sealed class ParkedLettersQuery(PartitionId partition, string subscript
 
     public static ParkedLettersQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
 
-    public override void Write(RecordEncoder encoder)
-    {
-        base.Write(encoder);
-        encoder.WriteText(subscription);
-    }
+    protected override string Argument => subscription;
 
     public override ValueTask<List<ParkedRecord>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Parked.ListAsync(subscription, cancellationToken);
@@ -104,11 +100,7 @@ internal sealed class ParkedNotesQuery(PartitionId partition, string subscriptio
 
     public static ParkedNotesQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
 
-    public override void Write(RecordEncoder encoder)
-    {
-        base.Write(encoder);
-        encoder.WriteText(subscription);
-    }
+    protected override string Argument => subscription;
 
     public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {

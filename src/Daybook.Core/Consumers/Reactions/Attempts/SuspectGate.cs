@@ -9,27 +9,15 @@ internal sealed class SuspectGate(Scheduler scheduler, TimeProvider time)
     private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(5);
 
     private readonly AsyncLock _turn = new(scheduler);
-    private int _waiting;
 
     /// <summary>Waits for the turn. Dispose of the result to end it.</summary>
-    public async ValueTask<IDisposable> EnterAsync(CancellationToken cancellationToken)
-    {
-        Interlocked.Increment(ref _waiting);
-        try
-        {
-            return await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _waiting);
-        }
-    }
+    public ValueTask<IDisposable> EnterAsync(CancellationToken cancellationToken) => _turn.EnterAsync(cancellationToken);
 
     /// <summary>Waits until an attempt has ended, or has had its turn while another is waiting. Never throws.</summary>
     public async Task HoldAsync(Task attempt, CancellationToken cancellationToken)
     {
         do
             await attempt.WaitAsync(s_turn, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        while (!attempt.IsCompleted && !cancellationToken.IsCancellationRequested && Volatile.Read(ref _waiting) == 0);
+        while (!attempt.IsCompleted && !cancellationToken.IsCancellationRequested && !_turn.IsWanted);
     }
 }

@@ -18,7 +18,8 @@ public static class AsOfExtensions
         where TState : class
     {
         ArgumentNullException.ThrowIfNull(book);
-        return ReadTogetherExtensions.As<TState>((await book.ReadTogetherAsOfAsync([(typeof(TState), key)], time, cancellationToken).ConfigureAwait(false))[0]);
+        var read = await book.ReadTogetherAsOfAsync([(typeof(TState), key)], time, cancellationToken).ConfigureAwait(false);
+        return ReadTogetherExtensions.As<TState>(read[0]);
     }
 
     /// <summary>

@@ -50,7 +50,7 @@ public static class DeletionExtensions
         var plan = deletions.Plan(streams, user: null);
         var report = await deletions.SurveyAsync(plan, cancellationToken).ConfigureAwait(false);
         var order = await deletions.PlaceAsync(plan, cancellationToken).ConfigureAwait(false);
-        await client.Removals.WaitAsync(order, null, cancellationToken).ConfigureAwait(false);
+        await client.Removals.WaitAsync(order, cancellationToken).ConfigureAwait(false);
         return report;
     }
 }

@@ -8,26 +8,17 @@ namespace Daybook.Core.Features;
 internal sealed class RevisionTurn(Scheduler scheduler)
 {
     private readonly AsyncLock _turn = new(scheduler);
-    private int _waiting;
 
     public async ValueTask<IDisposable> EnterAsync(CancellationToken cancellationToken)
     {
         using var unwatched = Job.SuspendWatch();
-        Interlocked.Increment(ref _waiting);
-        try
-        {
-            return await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _waiting);
-        }
+        return await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The holder calls it between the parts of its work. It rests only if nobody waits for the turn.</summary>
     public ValueTask PaceAsync(Func<CancellationToken, ValueTask> rest, CancellationToken cancellationToken)
     {
         Job.Heartbeat();
-        return Volatile.Read(ref _waiting) > 0 ? default : rest(cancellationToken);
+        return _turn.IsWanted ? default : rest(cancellationToken);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class RejectedScan(string? tenant, RejectedFilter filter)
             var (from, newer) = (Math.Max(oldest, end - StepRecords), found.Count);
             var cursor = new JournalCursor(owner.Journal.Reader, new JournalOffset(from));
             await using var disposing = cursor.ConfigureAwait(false);
-            while (await NextAsync(cursor, new JournalOffset(end), cancellationToken).ConfigureAwait(false) is { } entry)
+            while (await cursor.ReadDurableAsync(new JournalOffset(end), cancellationToken).ConfigureAwait(false) is { } entry)
             {
                 found.InsertRange(newer, NewestFirst(entry, oldest, end));
                 bytes += entry.Data.Length;

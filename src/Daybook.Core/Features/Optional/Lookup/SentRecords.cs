@@ -61,6 +61,6 @@ internal static class SentRecords
         decoder.ReadList(2, (ref decoder) => decoder.ReadStream());
 
     private static LoggedEvent[] ReadEvents(ref RecordDecoder decoder) =>
-        decoder.ReadList(5,
-            (ref decoder) => new LoggedEvent(decoder.ReadStream(), decoder.ReadVarint(), decoder.ReadText(), decoder.ReadBytes().ToArray()));
+        decoder.ReadList(5, (ref decoder) =>
+            new LoggedEvent(decoder.ReadStream(), decoder.ReadVarint(), decoder.ReadText(), decoder.ReadBytes().ToArray()));
 }

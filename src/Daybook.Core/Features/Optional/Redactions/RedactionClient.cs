@@ -46,7 +46,7 @@ internal sealed class RedactionClient(
                 return report;
             }
             var isPlaced = await _removals.PlaceAsync(order, cancellationToken).ConfigureAwait(false);
-            await _removals.WaitAsync(order.Id, null, cancellationToken).ConfigureAwait(false);
+            await _removals.WaitAsync(order.Id, cancellationToken).ConfigureAwait(false);
             if (isPlaced)
                 return report;
         }
@@ -56,7 +56,7 @@ internal sealed class RedactionClient(
     {
         var running = await _removals.ListAsync(cancellationToken).ConfigureAwait(false);
         foreach (var redaction in running.Where(each => each.Kind == RedactionPlan.Kind))
-            await _removals.WaitAsync(redaction.Id, null, cancellationToken).ConfigureAwait(false);
+            await _removals.WaitAsync(redaction.Id, cancellationToken).ConfigureAwait(false);
     }
 
     private ValueTask<(RedactionPlan? Plan, RedactionReport Report)> PlanAsync(RedactionRequest request, CancellationToken token) =>

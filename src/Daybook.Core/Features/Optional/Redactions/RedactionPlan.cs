@@ -17,9 +17,6 @@ internal sealed record RedactionPlan(
 {
     public const string Kind = "redaction";
 
-    /// <summary>All partitions of the book. An owner that runs 0.3.0 skips any that is not listed.</summary>
-    public IReadOnlyList<int> Partitions { get; init; } = [];
-
     /// <summary>The tenant of the streams; null for none.</summary>
     public string? Tenant { get; init; }
 

@@ -24,17 +24,15 @@ internal sealed class RemovalClient(IPartitionClient partitions, Scheduler sched
 
     /// <summary>Waits until no unfinished order has an id. It outlasts changes of owner and outages of the stores.</summary>
     /// <param name="id">The id.</param>
-    /// <param name="report">Receives the progress; null if nobody needs it.</param>
     /// <param name="cancellationToken">Stops waiting. The order continues.</param>
-    public async ValueTask WaitAsync(string id, Action<RemovalStatus>? report, CancellationToken cancellationToken)
+    public async ValueTask WaitAsync(string id, CancellationToken cancellationToken)
     {
         for (var looks = 1; ; looks++)
         {
             try
             {
-                if (Array.Find(await ListAsync(cancellationToken).ConfigureAwait(false), each => each.Id == id) is not { } status)
+                if (!Array.Exists(await ListAsync(cancellationToken).ConfigureAwait(false), each => each.Id == id))
                     return;
-                report?.Invoke(status);
             }
             catch (DaybookException e) when (e.IsTransient || e is InDoubtException)
             {

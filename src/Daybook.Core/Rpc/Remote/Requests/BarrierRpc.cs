@@ -15,11 +15,7 @@ internal sealed class BarrierRpc(PartitionId partition, string prefix) : RpcRequ
 
     public static BarrierRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
 
-    public override void Write(RecordEncoder encoder)
-    {
-        base.Write(encoder);
-        encoder.WriteText(prefix);
-    }
+    protected override string Argument => prefix;
 
     /// <summary>It watches the journal instead of queuing for locks, so it neither waits for later commands nor stays behind when it is
     /// cancelled.</summary>

@@ -9,11 +9,7 @@ internal sealed class LeadRpc(PartitionId partition, string projection) : RpcReq
 
     public static LeadRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
 
-    public override void Write(RecordEncoder encoder)
-    {
-        base.Write(encoder);
-        encoder.WriteText(projection);
-    }
+    protected override string Argument => projection;
 
     public override ValueTask<PartitionId> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         new(((IRunningBuilds)owner.Projections).LeadOf(projection));

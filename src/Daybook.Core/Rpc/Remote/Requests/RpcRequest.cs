@@ -80,8 +80,16 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
     /// <summary>Describes the application's types that the request carries; null if it has none.</summary>
     public virtual IntroductionRpc? Introduction() => null;
 
+    /// <summary>The only argument besides the partition, if that is a text; otherwise null.</summary>
+    protected virtual string? Argument => null;
+
     /// <summary>Writes the arguments. Most requests begin with the partition.</summary>
-    public virtual void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
+    public virtual void Write(RecordEncoder encoder)
+    {
+        encoder.WriteVarint(partition.Value);
+        if (Argument is { } text)
+            encoder.WriteText(text);
+    }
 
     /// <summary>Runs the request on the owner and writes the response.</summary>
     public abstract ValueTask AnswerAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken);

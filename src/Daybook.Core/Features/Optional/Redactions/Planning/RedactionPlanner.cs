@@ -43,7 +43,6 @@ internal sealed class RedactionPlanner(
         {
             Tenant = model.Codec.Reserved.ScopeOf(request.Stream).Tenant,
             CertainOnly = !request.IncludeDoubtful,
-            Partitions = [.. partitions.Map.All.Select(partition => partition.Value)],
         };
         if (!plan.ToOrder().Fits())
             throw new DaybookException(ErrorCode.TooLarge, "The redaction has too many events or fields. Split it into several.");

@@ -16,11 +16,7 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
 
     public static SurveyQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadText());
 
-    public override void Write(RecordEncoder encoder)
-    {
-        base.Write(encoder);
-        encoder.WriteText(plan);
-    }
+    protected override string Argument => plan;
 
     public override ValueTask<List<Finding>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.Router.Closing.EndsAsync(SurveyAsync, owner, cancellationToken);
