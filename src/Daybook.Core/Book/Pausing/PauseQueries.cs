@@ -105,14 +105,11 @@ internal sealed class ListPausesQuery(PartitionId partition) : RpcRequest<IReadO
         decoder.ReadList(LeastPauseBytes, static (ref decoder) => new PausedConsumer(
             decoder.ReadText(), new DateTimeOffset(decoder.ReadInt64(), TimeSpan.Zero), decoder.ReadText() is [_, ..] why ? why : null));
 
-    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<PausedConsumer> response)
-    {
-        encoder.WriteVarint(response.Count);
-        foreach (var paused in response)
+    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<PausedConsumer> response) =>
+        encoder.WriteList(response, static (encoder, paused) =>
         {
             encoder.WriteText(paused.Name);
             encoder.WriteInt64(paused.Since.UtcTicks);
             encoder.WriteText(paused.Reason ?? "");
-        }
-    }
+        });
 }

@@ -113,6 +113,13 @@ internal sealed class RecordEncoder(int initialCapacity = 16 * 1024) : IBufferWr
         Length += value.Length;
     }
 
+    public void WriteOptionalText(string? value)
+    {
+        WriteByte(value is null ? (byte)0 : (byte)1);
+        if (value is not null)
+            WriteText(value);
+    }
+
     public void WriteLocation(Location location)
     {
         WriteVarint(location.Byte);

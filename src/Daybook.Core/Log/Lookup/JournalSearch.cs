@@ -106,21 +106,14 @@ internal sealed class JournalSearch(PartitionId partition, JournalSummaries summ
         var cursor = new JournalCursor(summaries.Journal, from);
         await using var disposing = cursor.ConfigureAwait(false);
         var skipper = new RangeSkipper(summaries, cursor);
-        for (var mayGrow = true; cursor.Next < end;)
+        while (cursor.Next < end)
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (page.Filter is { } filter && await skipper.TrySkipAsync(filter, head, cancellationToken).ConfigureAwait(false))
                 continue;
-            if (await cursor.ReadAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
-            {
-                page.Offer(entry, from, end);
-                mayGrow = true;
-                continue;
-            }
-
-            // The store's reader may learn a little later than the owner that an entry is durable.
-            mayGrow = mayGrow ? await cursor.WaitAsync(cancellationToken).ConfigureAwait(false) : throw new DaybookException(
+            var entry = await cursor.ReadDurableAsync(end, cancellationToken).ConfigureAwait(false) ?? throw new DaybookException(
                 ErrorCode.Corrupted, $"The journal of partition {partition} ends before offset {cursor.Next}, though {head} is durable.");
+            page.Offer(entry, from, end);
         }
     }
 }

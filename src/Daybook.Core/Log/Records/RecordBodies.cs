@@ -9,9 +9,7 @@ internal static class RecordBodies
     {
         header.Write(encoder);
         encoder.WriteText(reason);
-        encoder.WriteByte(detail is null ? (byte)0 : (byte)1);
-        if (detail is not null)
-            encoder.WriteText(detail);
+        encoder.WriteOptionalText(detail);
     }
 
     public static void WriteConflict(RecordEncoder encoder, in CommandHeader header, string stream, long version)

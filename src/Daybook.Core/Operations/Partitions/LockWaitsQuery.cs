@@ -22,14 +22,11 @@ internal sealed class LockWaitsQuery(PartitionId partition) : RpcRequest<IReadOn
         decoder.ReadList(LeastBytes,
             (ref decoder) => new LockWait(decoder.ReadStream(), decoder.ReadText(), decoder.ReadCount()));
 
-    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<LockWait> response)
-    {
-        encoder.WriteVarint(response.Count);
-        foreach (var wait in response)
+    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<LockWait> response) =>
+        encoder.WriteList(response, static (encoder, wait) =>
         {
             encoder.WriteText(wait.Stream.Value);
             encoder.WriteText(wait.Holder);
             encoder.WriteVarint(wait.Waiting);
-        }
-    }
+        });
 }

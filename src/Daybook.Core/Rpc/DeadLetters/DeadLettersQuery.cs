@@ -22,9 +22,7 @@ internal sealed class DeadLettersQuery(PartitionId partition, string? reaction) 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
-        encoder.WriteByte(reaction is null ? (byte)0 : (byte)1);
-        if (reaction is not null)
-            encoder.WriteText(reaction);
+        encoder.WriteOptionalText(reaction);
     }
 
     public override ValueTask<IReadOnlyList<DeadLetter>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
@@ -43,10 +41,8 @@ internal sealed class DeadLettersQuery(PartitionId partition, string? reaction) 
             Error = decoder.ReadText(),
         });
 
-    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<DeadLetter> response)
-    {
-        encoder.WriteVarint(response.Count);
-        foreach (var letter in response)
+    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<DeadLetter> response) =>
+        encoder.WriteList(response, static (encoder, letter) =>
         {
             encoder.WriteText(letter.Reaction);
             encoder.WriteText(letter.Stream.Value);
@@ -56,6 +52,5 @@ internal sealed class DeadLettersQuery(PartitionId partition, string? reaction) 
             encoder.WriteVarint(letter.Attempts);
             encoder.WriteInt64(letter.FailedAt.UtcTicks);
             encoder.WriteText(letter.Error);
-        }
-    }
+        });
 }

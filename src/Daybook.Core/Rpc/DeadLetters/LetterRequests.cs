@@ -36,12 +36,7 @@ internal sealed class ReplayLetterQuery(LetterAddress letter) : RpcRequest<Repla
 
     public override ReplayResult ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadByte() == 0 ? null : decoder.ReadText());
 
-    protected override void WriteResponse(RecordEncoder encoder, ReplayResult response)
-    {
-        encoder.WriteByte(response.Error is null ? (byte)0 : (byte)1);
-        if (response.Error is not null)
-            encoder.WriteText(response.Error);
-    }
+    protected override void WriteResponse(RecordEncoder encoder, ReplayResult response) => encoder.WriteOptionalText(response.Error);
 }
 
 /// <summary>Drops a dead letter, and tells whether there was one.</summary>

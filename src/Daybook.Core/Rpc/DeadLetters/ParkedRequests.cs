@@ -25,10 +25,8 @@ internal sealed class ParkedLettersQuery(PartitionId partition, string subscript
         [.. decoder.ReadList(LeastBytes, static (ref decoder) => new ParkedRecord(decoder.ReadCount(), decoder.ReadVarint(),
             decoder.ReadStream().Value, decoder.ReadVarint(), decoder.ReadText(), decoder.ReadTime()))];
 
-    protected override void WriteResponse(RecordEncoder encoder, List<ParkedRecord> response)
-    {
-        encoder.WriteVarint(response.Count);
-        foreach (var parked in response)
+    protected override void WriteResponse(RecordEncoder encoder, List<ParkedRecord> response) =>
+        encoder.WriteList(response, static (encoder, parked) =>
         {
             encoder.WriteVarint(parked.Partition);
             encoder.WriteVarint(parked.Offset);
@@ -36,8 +34,7 @@ internal sealed class ParkedLettersQuery(PartitionId partition, string subscript
             encoder.WriteVarint(parked.Version);
             encoder.WriteText(parked.Reason);
             encoder.WriteInt64(parked.At.UtcTicks);
-        }
-    }
+        });
 }
 
 /// <summary>Reads the copy of a parked event. The response is empty if it has no letter.</summary>

@@ -37,15 +37,12 @@ internal sealed class DatedRecordsRpc(PartitionId partition, StreamId stream, As
         [.. decoder.ReadList(LeastRecordBytes, static (ref decoder) =>
             new DatedRecord(decoder.ReadVarint(), new CommandId(decoder.ReadGuid()), decoder.ReadVarint(), decoder.ReadVarint()))];
 
-    protected override void WriteResponse(RecordEncoder encoder, List<DatedRecord> response)
-    {
-        encoder.WriteVarint(response.Count);
-        foreach (var record in response)
+    protected override void WriteResponse(RecordEncoder encoder, List<DatedRecord> response) =>
+        encoder.WriteList(response, static (encoder, record) =>
         {
             encoder.WriteVarint(record.FirstVersion);
             encoder.WriteGuid(record.Command.Value);
             encoder.WriteVarint(record.Time);
             encoder.WriteVarint(record.Slack);
-        }
-    }
+        });
 }

@@ -64,9 +64,7 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
         if (newReason == reason && newDetail == detail)
             return false;
         edited.WriteText(newReason);
-        edited.WriteByte(newDetail is null ? (byte)0 : (byte)1);
-        if (newDetail is not null)
-            edited.WriteText(newDetail);
+        edited.WriteOptionalText(newDetail);
         edited.WriteRaw(texts[decoder.Position..]);
         scope.Findings?.Changes(Place.Rejection);
         return true;

@@ -57,13 +57,10 @@ internal static class SentSteps
     public static RecordedEvent[] ReadEvents(ref RecordDecoder decoder, PartitionId partition) =>
         decoder.ReadList(SentEvent.LeastBytes, (ref decoder) => SentEvent.Read(ref decoder, partition, decoder.ReadStream()));
 
-    public static void WriteEvents(RecordEncoder encoder, IReadOnlyList<RecordedEvent> events)
-    {
-        encoder.WriteVarint(events.Count);
-        foreach (var recorded in events)
+    public static void WriteEvents(RecordEncoder encoder, IReadOnlyList<RecordedEvent> events) =>
+        encoder.WriteList(events, static (encoder, recorded) =>
         {
             encoder.WriteText(recorded.Stream.Value);
             SentEvent.Write(encoder, recorded);
-        }
-    }
+        });
 }

@@ -34,18 +34,15 @@ internal sealed class SurveyQuery(PartitionId partition, string plan) : RpcReque
         return findings;
     }
 
-    protected override void WriteResponse(RecordEncoder encoder, List<Finding> response)
-    {
-        encoder.WriteVarint(response.Count);
-        foreach (var finding in response)
+    protected override void WriteResponse(RecordEncoder encoder, List<Finding> response) =>
+        encoder.WriteList(response, static (encoder, finding) =>
         {
             encoder.WriteByte((byte)finding.Place);
             encoder.WriteByte((byte)finding.Treatment);
             encoder.WriteText(finding.Where);
             encoder.WriteVarint(finding.More);
             encoder.WriteList(finding.Versions, static (encoder, version) => encoder.WriteVarint(version));
-        }
-    }
+        });
 
     private async ValueTask<List<Finding>> SurveyAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
