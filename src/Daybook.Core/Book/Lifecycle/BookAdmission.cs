@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
-using Daybook.Subjects;
 
 namespace Daybook.Core.Features;
 
