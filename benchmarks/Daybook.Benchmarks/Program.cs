@@ -60,7 +60,6 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["promote"] = new PromoteScenario(),
     ["repartition"] = new RepartitionScenario(),
     ["project-catchup"] = new ProjectCatchupScenario(),
-    ["project-atomic"] = new ProjectAtomicScenario(),
     ["project-tail"] = new ProjectTailScenario(),
     ["subscribe"] = new SubscribeScenario(),
     ["reaction"] = new ReactionScenario(),

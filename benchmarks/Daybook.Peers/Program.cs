@@ -25,6 +25,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
         Cold = new(arguments => TransferScenario.Pairs(arguments).Count, PostgresSystem.Transfer, MartenSystem.Transfer),
     },
     ["http-transfer"] = new HttpTransferScenario(),
+    ["http-query"] = new HttpQueryScenario(),
     ["orleans-transfer"] = new Comparison("orleans-transfer", DaybookSystem.SiloTransfer, OrleansSystem.Transfer,
         OrleansSystem.OrderedTransfer) { WarmUp = 30 },
     ["silo-transfer"] = new Comparison("silo-transfer", DaybookSystem.SiloTransfer, PostgresSystem.SqlTransfer) { WarmUp = 30 },

@@ -58,8 +58,8 @@
     href: ../design/order.md
   - name: Reactions and outlets
     href: ../design/reactions.md
-  - name: Waited replies
-    href: ../design/waited-replies.md
+  - name: Current queries
+    href: ../design/current-queries.md
   - name: Outbox
     href: ../design/outbox.md
   - name: Timers

@@ -2,8 +2,8 @@ namespace Bookings;
 
 public sealed record BookingRow(string Booking, string Customer, decimal Price, DateTimeOffset HeldAt, bool IsPaid);
 
-/// <summary>Replies wait for this read model, so a customer finds a booking in the list as soon as its POST has returned.</summary>
-[Projection("bookings", RepliesWait = true)]
+/// <summary>Queries are current, so a customer finds a booking in the list as soon as its POST has returned.</summary>
+[Projection("bookings")]
 public sealed class BookingList : IDocumentProjection<BookingRow>, IIndexedProjection<BookingRow>
 {
     public void DeclareIndexes(DocumentIndexes<BookingRow> indexes) => indexes.By(row => row.Customer).ThenBy(row => row.Booking);

@@ -17,7 +17,7 @@ internal static class ProjectionHealth
         var started = book.Projections.Status.Select(status => (status.Projection, status.Partition)).ToHashSet();
         var missing = from projection in book.Projections.Registered
                       from partition in owned
-                      where !started.Contains((projection, partition)) && ProgressWatch.RunsOn(book, projection, partition)
+                      where !started.Contains((projection, partition))
                       select $"{NameOf(projection)} on partition {partition}";
         return missing.Distinct().ToDictionary(name => name, _ => (object)"was never started");
     }

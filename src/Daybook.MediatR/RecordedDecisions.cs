@@ -1,4 +1,4 @@
-using Daybook.Core.Rpc;
+using Daybook.Core.Log;
 
 namespace Daybook.MediatR;
 

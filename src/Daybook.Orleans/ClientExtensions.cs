@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Hosting;
 using Daybook.Orleans.Grains;
 using Daybook.Orleans.Journals;
@@ -66,9 +67,9 @@ public static class ClientExtensions
             ? ActivatorUtilities.CreateInstance<ClientNetwork>(services, scheduler)
             : ActivatorUtilities.CreateInstance<SiloNetwork>(services, scheduler);
 
-    private static async Task<(Guid Book, int Partitions, PlacementRule Placement)> DescribeAsync(IServiceProvider services, Guid? known)
+    private static async Task<DescribedBook> DescribeAsync(IServiceProvider services, Guid? known)
     {
         var described = await services.GetRequiredService<SpreadNetwork>().DescribeAsync(known).ConfigureAwait(false);
-        return (described.Book, described.Partitions, PlacementRule.FromStored(described.Placement));
+        return new(described.Book, described.Partitions, PlacementRule.FromStored(described.Placement), described.Level ?? BookLevels.V06);
     }
 }

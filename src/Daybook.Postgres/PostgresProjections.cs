@@ -219,7 +219,7 @@ public sealed class PostgresProjections
     {
         var (build, createdAt) = (row.Key, row.CreatedAt);
         PostgresProjectionWriter New() =>
-            new(Database, _shared, build == first.Target.Build ? first.Target : first.Target.Of(build), first.IsAtomic);
+            new(Database, _shared, build == first.Target.Build ? first.Target : first.Target.Of(build));
         return _builds.AddOrUpdate(build, _ => (createdAt, build == first.Target.Build ? first : New()),
             (_, known) => known.CreatedAt == createdAt ? known : (createdAt, New())).Writer;
     }
@@ -234,7 +234,7 @@ public sealed class PostgresProjections
         var (type, id) = (projection.GetType(), ProjectionId.Of(projection.GetType()));
         foreach (var other in _writers.Keys)
             BuildKey.RequireApart(id, other);
-        var writer = _writers.GetOrAdd(id, key => new(Database, _shared, target(key), ProjectionAttribute.IsAtomic(type)));
+        var writer = _writers.GetOrAdd(id, key => new(Database, _shared, target(key)));
         var code = _codes.GetOrAdd(id, (type, stored));
         return code == (type, stored) ? writer : throw new DaybookException(ErrorCode.InvalidArgument,
             $"The class {type.Name}, which stores {stored.Name}, and the class {code.Projection.Name}, which stores {code.Stored.Name}, " +

@@ -43,8 +43,8 @@ public sealed class WaitTests
             public IEnumerable<string> KeysOf(ProjectedEvent e) => [];
             public string? Apply(string key, string? row, ProjectedEvent e) => row;
         }
-        [Projection("rows")] public sealed class Rows : Listing;
-        [Projection("whole", Atomic = true)] public sealed class Whole : Listing;
+        [Projection("rows", Order = ProjectionOrder.ByPartition)] public sealed class Rows : Listing;
+        [Projection("whole")] public sealed class Whole : Listing;
         public static class Use
         {
             public static Decision Handle(Open c, Account? account, CommandContext context) => Decision.Nothing;

@@ -17,14 +17,16 @@ public sealed class StandbyTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Second_host_on_a_folder_stands_by_serves_read_models_and_takes_over_when_the_first_stops()
+    public async Task Second_host_on_a_folder_stands_by_serves_stale_reads_and_takes_over_when_the_first_stops()
     {
         await using var first = await TestHost.StartAsync(book => book.UseEmbedded(_folder.Path));
         await first.Projections.WaitForAsync("jars", (await first.PutAsync("a", 1)).Position);
         await using var second = await TestHost.StartAsync(book => book.UseEmbedded(_folder.Path));
 
         await second.ExpectStandbyAsync(_folder["ledgers"]);
-        Assert.Equal(1, (await second.Rows.GetAsync("jar/a"))!.Amount);
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => second.Rows.GetAsync("jar/a").AsTask());
+        Assert.Contains("AllowStale()", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(1, (await second.Rows.AllowStale().GetAsync("jar/a"))!.Amount);
 
         await first.StopAsync();
         await second.ReadyAsync();

@@ -10,7 +10,7 @@ public sealed record PurseSum([property: Key] int Id, long Coins, long Changes);
 /// The sum of all changes of purses after their first filling. A batch writes the row once, so PostgreSQL checks every commit: part of a
 /// payment would violate the constraint and park the projection.
 /// </summary>
-[Projection("purse_sum", Atomic = true)]
+[Projection("purse_sum", Order = ProjectionOrder.ByCommand)]
 public sealed class PurseSums : ITableProjection<PurseSum>
 {
     public IEnumerable<RowChange<PurseSum>> ChangesOf(ProjectedEvent projected) =>

@@ -63,7 +63,7 @@ internal static partial class Shop
     [Projection("daily_rewards", Categories = ["wallet"])]
     private sealed class DailyRewards() : Tallying<DailyRewards, Credited>(e => DayOf(e));
 
-    [Projection("gifts", Atomic = true)]
+    [Projection("gifts", Order = ProjectionOrder.ByCommand)]
     private sealed class Gifts() : Tallying<Gifts, Moved>(e => DayOf(e));
 
     [Projection("invoices")]

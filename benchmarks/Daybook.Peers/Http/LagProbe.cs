@@ -66,7 +66,7 @@ internal sealed class LagProbe(Func<long, Task<Func<Task<bool>>>> deposit)
     private static async Task<bool> ShowsAsync(IServiceProvider services, long sent, Position position)
     {
         if (services.GetService<IReadModel<AccountTotal>>() is { } totals)
-            return (await totals.GetAsync(StreamId.For("account", NameOf(sent)).Value))?.Count > sent / Accounts;
+            return (await totals.AllowStale().GetAsync(StreamId.For("account", NameOf(sent)).Value))?.Count > sent / Accounts;
         return services.GetRequiredService<IProjections>().Status
             .Any(status => status.Partition == position.Partition && status.Checkpoint > position.Offset);
     }

@@ -106,8 +106,11 @@ internal static class TransferServer
         MapList(app, async account => (await totals.GetAsync(StreamId.For("account", account).Value))?.Amount ?? 0);
     }
 
-    private static void MapList(WebApplication app, Func<string, Task<long>> amountOf) =>
+    private static void MapList(WebApplication app, Func<string, Task<long>> amountOf)
+    {
         app.MapGet(ListRoute, (string from, string to) => Task.WhenAll(amountOf(from), amountOf(to)));
+        app.MapGet($"{ListRoute}/{{account}}", (string account) => amountOf(account));
+    }
 
     private static void MapPeer(WebApplication app, Func<Transfer, Guid, ValueTask> run) =>
         app.MapPost(Route, async (Transfer transfer, [FromHeader(Name = CommandHeaders.IdempotencyKey)] Guid key) =>

@@ -45,7 +45,9 @@ internal static class QueryEndpoints
     private static async Task<Stats> StatsAsync(
         IReadModel<Total> totals, ReadModelClock clock, Throughput throughput, CancellationToken cancellationToken)
     {
-        var all = await totals.QueryAsync(cancellationToken: cancellationToken).Select(row => row.Value).ToListAsync(cancellationToken);
+        // The page shows the lag next to these figures, so they need not be current.
+        var all = await totals.AllowStale().QueryAsync(cancellationToken: cancellationToken).Select(row => row.Value)
+            .ToListAsync(cancellationToken);
         return new Stats(
             all.Sum(total => total.Accounts), all.Sum(total => total.Movements),
             throughput.Total, throughput.PerSecond(), clock.Lag) { Applied = clock.Applied };

@@ -11,8 +11,8 @@ public sealed record Balance(AccountId Account, Currency Currency, decimal Amoun
     public string Deposited { get; init; } = "0";
 }
 
-/// <summary>The balances by account and currency, in that order. It is atomic, so a query never sees half a transfer.</summary>
-[Projection("balances", Version = 2, Atomic = true)]
+/// <summary>The balances by account and currency, in that order. A query never sees half a transfer.</summary>
+[Projection("balances", Version = 2)]
 public sealed class Balances : IDocumentProjection<Balance>
 {
     // Sorts below every character that a name may hold, so that the rows of one account stay together.

@@ -9,7 +9,7 @@ namespace Bank.ReadModels;
 /// <param name="Difference">The first minus the second.</param>
 public sealed record TrialBalance(string Currency, string Balances, string Deposited, string Difference)
 {
-    /// <summary>Adds up the balances. One query sees one commit, and a commit of an atomic projection has whole transactions.</summary>
+    /// <summary>Adds up the balances. One query sees one commit, and a commit of a projection has whole transactions.</summary>
     public static async Task<IReadOnlyList<TrialBalance>> ReadAsync(IReadModel<Balance> balances, CancellationToken cancellationToken)
     {
         var sums = new SortedDictionary<string, (WideSum Held, WideSum Deposited)>(StringComparer.Ordinal);

@@ -21,7 +21,7 @@ internal static class BookLevels
     /// <summary>Adds the stored forms that <c>docs/internals/journal-format.md</c> lists for this level.</summary>
     public static Version V06 { get; } = new(0, 6, 0);
 
-    /// <summary>Adds no stored form yet.</summary>
+    /// <summary>Adds the requests of current queries.</summary>
     public static Version V07 { get; } = new(0, 7, 0);
 
     /// <summary>The level of a new book, and the highest that this release can open.</summary>

@@ -4,7 +4,7 @@ namespace Daybook.Projections;
 /// A document projection that can read its other documents while it handles an event, to choose keys and to compute values.
 /// </summary>
 /// <remarks>
-/// It is always <see cref="ProjectionAttribute.Atomic"/>, so it gets the events in the book's order, and a rebuild gives the same
+/// It always runs <see cref="ProjectionOrder.ByCommand"/>, so it gets the events in the book's order, and a rebuild gives the same
 /// documents. Both methods must be pure. They are also called to find out which documents to load, and those results are discarded.
 /// </remarks>
 /// <typeparam name="TDocument">A plain record that System.Text.Json can write.</typeparam>

@@ -46,14 +46,12 @@ public interface IProjections
         throw NotForwarded.By(this);
 
     /// <summary>
-    /// Waits up to a few seconds for a projection's read model to be ready for queries, and throws a <see cref="DaybookException"/> if it
-    /// is not. Call it before you query the projection's tables directly.
+    /// Waits until a projection's read model includes every command that was acknowledged before the call. Call it before you query the
+    /// projection's tables directly, as with EF Core or SQL.
     /// </summary>
-    /// <remarks>
-    /// <see cref="IReadModel{TDocument}"/> makes the same check before each read: the read model has been built, and is not behind what
-    /// another version has already shown. It waits for a few seconds at most, and usually costs no query.
-    /// </remarks>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up yet.
+    /// <remarks><see cref="IReadModel{TDocument}"/> does the same before each read.</remarks>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it is parked, paused or still being built, or has not caught
+    /// up within the request timeout. <see cref="ErrorCode.OtherBook"/>: it was built from another book.
     /// <see cref="ErrorCode.UnknownType"/>: this process has no projection of that name.</exception>
     ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default) =>
         throw NotForwarded.By(this);

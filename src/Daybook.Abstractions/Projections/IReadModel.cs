@@ -2,8 +2,9 @@ namespace Daybook.Projections;
 
 /// <summary>Queries a read model: the documents that a projection builds from events, such as one balance per account.</summary>
 /// <remarks>
-/// The documents reflect each partition's events up to some position. Each query sees a consistent snapshot, but separate calls may see
-/// different ones. In a book, a read fails with <see cref="ErrorCode.Unavailable"/> until the version has caught up.
+/// In a book, a query is current: it includes every command that was acknowledged before it began, in any process. If that is not possible,
+/// it fails with <see cref="ErrorCode.Unavailable"/> or <see cref="ErrorCode.OtherBook"/>. Each query sees a consistent snapshot, but
+/// separate calls may see different ones.
 /// <para>It reads one version of the projection.</para>
 /// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
@@ -22,6 +23,13 @@ public interface IReadModel<TDocument>
     /// </summary>
     /// <remarks>A read model that is limited to one tenant returns itself.</remarks>
     IReadModel<TDocument> OfSink => this;
+
+    /// <summary>
+    /// Returns the same read model for queries that may lack recent commands. They do not wait for the projection or for the owners of the
+    /// book, so they also work while the projection is parked or paused. The default implementation returns this instance.
+    /// </summary>
+    /// <remarks>They still fail while the read model is being built for the first time.</remarks>
+    IReadModel<TDocument> AllowStale() => this;
 
     /// <summary>Returns the document with the given key, or null if there is none.</summary>
     ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default);

@@ -18,13 +18,6 @@ internal interface IVersionedSink
         IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken);
 }
 
-/// <summary>A read model that can be queried in ways of its own, so that a wrapper would not see every read.</summary>
-internal interface IGatedReadModel
-{
-    /// <summary>Awaited before each read; it throws if the documents must not be read.</summary>
-    Func<CancellationToken, ValueTask>? Gate { get; set; }
-}
-
 /// <summary>The checkpoint of a version's current build on one partition.</summary>
 /// <param name="Projection">The name and version.</param>
 /// <param name="Partition">The partition.</param>

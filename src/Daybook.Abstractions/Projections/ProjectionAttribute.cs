@@ -15,14 +15,10 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// </summary>
     public int Version { get; init; } = 1;
 
-    /// <summary>Whether the projection applies all events of a transaction together, so that readers never see part of one.</summary>
-    /// <remarks>Changing it needs a new version.</remarks>
-    public bool Atomic { get; init; }
-
     /// <summary>
     /// The order in which the projection receives events from different streams. Default <see cref="ProjectionOrder.Automatic"/>.
     /// </summary>
-    /// <remarks>Changing it needs a new version. An <see cref="Atomic"/> projection always gets whole commands.</remarks>
+    /// <remarks>Changing it needs a new version.</remarks>
     public ProjectionOrder Order { get; init; }
 
     /// <summary>
@@ -53,7 +49,8 @@ public sealed class ProjectionAttribute(string name) : Attribute
 
     /// <summary>Whether sending a command waits until this projection has applied the command's events. Default false.</summary>
     /// <remarks>
-    /// It applies to accepted commands, in every process that adds the projection. The wait is bounded
+    /// Queries are current without it, so it is only for readers that bypass Daybook, such as a reporting tool. It applies to accepted
+    /// commands, in every process that adds the projection. The wait is bounded
     /// (<see cref="Outcome.Accepted.Behind"/>), and <see cref="CommandOptions.WaitFor"/> overrides it. Changing it needs no new version.
     /// </remarks>
     public bool RepliesWait { get; init; }
@@ -63,8 +60,4 @@ public sealed class ProjectionAttribute(string name) : Attribute
 
     internal static bool ServesPrevious(Type projection) =>
         GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute { ServePreviousVersion: true };
-
-    internal static bool IsAtomic(Type projection) => GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute
-        { Atomic: true }
-        || DocumentLookups.AreUsedBy(projection);
 }

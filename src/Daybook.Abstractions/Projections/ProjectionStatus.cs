@@ -125,6 +125,12 @@ public sealed record ProjectionStatus
 
     /// <summary>Whether it runs here only because the partition's owner does not have this version.</summary>
     internal bool IsStandIn { get; init; }
+
+    /// <summary>The end of the journal when this process became its owner. Only the gate of a read model gets it.</summary>
+    internal JournalOffset? TakenOverAt { get; init; }
+
+    /// <summary>Whether it has not yet restored what readers saw before the sink lost it. Only the gate gets it.</summary>
+    internal bool IsRefilling { get; init; }
 }
 
 /// <summary>The state of a projection on one partition.</summary>

@@ -30,13 +30,16 @@ internal sealed class WaitAnalyzer() : DaybookAnalyzer(Rules.OneSide)
     private static IOperation? ArgumentOf(IInvocationOperation call, string parameter) =>
         call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == parameter)?.Value;
 
-    /// <summary>Whether a projection is known not to be atomic. For an atomic one, one position is enough.</summary>
+    /// <summary>Whether a projection is known not to run by command. For one that does, one position is enough.</summary>
     private static bool IsPartitioned(Compilation compilation, string projection) => compilation.SourceModule.ReferencedAssemblySymbols
         .Where(assembly => assembly.Modules.Any(module => module.ReferencedAssemblies.Any(used => used.Name == "Daybook.Abstractions")))
         .Prepend(compilation.Assembly).SelectMany(assembly => Symbols.In(assembly.GlobalNamespace)).SelectMany(type => type.GetAttributes())
         .FirstOrDefault(mark => mark.AttributeClass?.Name == "ProjectionAttribute"
             && mark.ConstructorArguments.FirstOrDefault() is { Kind: TypedConstantKind.Primitive, Value: string id } && id == projection)
-        ?.NamedArguments.Any(argument => argument is { Key: "Atomic", Value.Value: true }) == false;
+        ?.NamedArguments.Any(argument => argument.Key == "Order" && IsNotByCommand(argument.Value)) == true;
+
+    private static bool IsNotByCommand(TypedConstant order) => order.Type!.GetMembers().OfType<IFieldSymbol>()
+        .Any(member => member.Name is "ByPartition" or "ByRecord" && Equals(member.ConstantValue, order.Value));
 
     private static IOperation OriginOf(IOperation value)
     {

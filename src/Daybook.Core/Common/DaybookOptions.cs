@@ -124,8 +124,8 @@ public sealed partial class DaybookOptions
     public TimeSpan OwnershipTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether the application still starts if the book is in use by another process or a server is down. Default true. It serves read
-    /// models, fails commands with <see cref="ErrorCode.NotOwner"/>, and takes over the book when it can. If false, startup fails, which
+    /// Whether the application still starts if the book is in use by another process or a server is down. Default true. It serves stale
+    /// reads, fails commands with <see cref="ErrorCode.NotOwner"/>, and takes over the book when it can. If false, startup fails, which
     /// suits one-off jobs.
     /// </summary>
     public bool StandBy { get; set; } = true;

@@ -4,7 +4,7 @@ namespace Daybook.Embedded.Sqlite;
 
 /// <summary>Writes and revises the events table in SQLite.</summary>
 internal sealed class SqliteEventsWriter(SqliteDatabase database, ProjectionId projection)
-    : SqliteWriter(database, projection, isAtomic: false), IEventRows
+    : SqliteWriter(database, projection), IEventRows
 {
     private long _changes = 1; // an earlier process may have left traces
     private long _purged;
@@ -21,7 +21,7 @@ internal sealed class SqliteEventsWriter(SqliteDatabase database, ProjectionId p
                     SqliteEventsTable.CreateEmpty(scope.Session);
                 }
                 SqliteEventsTable.AddSequence(scope.Session);
-                return Claim(scope.Session, partition, epoch);
+                return Checkpoints.Claim(scope.Session, partition, epoch);
             },
             cancellationToken);
 

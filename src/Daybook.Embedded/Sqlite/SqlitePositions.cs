@@ -4,7 +4,7 @@ using Daybook.Projections;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>
-/// The position of one version of a projection that is atomic or follows the book's order. The table exists only in a file
+/// The position of one version of a projection that follows the book's order. The table exists only in a file
 /// that has had such a projection, so earlier releases still open the file.
 /// </summary>
 internal sealed class SqlitePositions(ProjectionId projection, SqliteDatabase database)
@@ -17,33 +17,16 @@ internal sealed class SqlitePositions(ProjectionId projection, SqliteDatabase da
     internal static long ChecksumOf(string projection, long version, string position) =>
         SqliteChecksum.Of(SqliteSchema.TableOf(projection, version), Encoding.UTF8.GetBytes(position));
 
-    /// <summary>Compares the code with a version that has started.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the version was written in the other way.</exception>
-    internal void Check(SqliteSession session, bool isAtomic)
+    /// <inheritdoc cref="IAtomicWriter.ChooseOrderAsync"/>
+    internal string? Choose(SqliteSession session, string? start, bool hasStarted)
     {
-        var wasAtomic = HasTable(session) && Read(session) is { } position && !IOrderedWriter.IsOrdered(position);
-        if (wasAtomic != isAtomic)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The read model of projection {projection} in '{database.Path}' was written with Atomic = " +
-                $"{(wasAtomic ? "true" : "false")}. Raise the version in its [Projection] attribute to rebuild it, or revert the change.");
+        if (start is not null && !hasStarted)
+            Create(session, start);
+        return Find(session);
     }
 
-    /// <summary>Records that a new version is atomic, and checks any other. Call it before each claim.</summary>
-    internal void Admit(SqliteSession session, bool isAtomic, bool hasStarted)
-    {
-        if (hasStarted)
-            Check(session, isAtomic);
-        else if (isAtomic)
-            Create(session, "");
-    }
-
-    /// <inheritdoc cref="IOrderedWriter.ChooseOrderAsync"/>
-    internal bool Choose(SqliteSession session, bool wantsOrder, bool hasStarted)
-    {
-        if (wantsOrder && !hasStarted)
-            Create(session, IOrderedWriter.Start);
-        return HasTable(session) && IOrderedWriter.IsOrdered(Read(session));
-    }
+    /// <returns>Null if the version has no position.</returns>
+    internal string? Find(SqliteSession session) => HasTable(session) ? Read(session) : null;
 
     private void Create(SqliteSession session, string position)
     {

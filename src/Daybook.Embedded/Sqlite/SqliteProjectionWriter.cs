@@ -14,7 +14,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
     private readonly SqliteGroups<Pending> _batches;
 
     internal SqliteProjectionWriter(SqliteDatabase database, IDocumentProjection<TDocument> projection, SqliteProjectionOptions options)
-        : base(database, ProjectionId.Of(projection.GetType()), ProjectionAttribute.IsAtomic(projection.GetType()))
+        : base(database, ProjectionId.Of(projection.GetType()))
     {
         Documents = new(Projection, projection, options);
         _isComputed = projection is IComputedProjection;
@@ -36,7 +36,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
                 SqliteSchema.CreateTable(scope.Session, Projection);
                 SqliteContents.Check(scope.Session, Projection, Database.Path);
                 Documents.Shapes.Admit(scope.Session);
-                return (Claim(scope.Session, partition, epoch), Indexer.Start(scope.Session));
+                return (Checkpoints.Claim(scope.Session, partition, epoch), Indexer.Start(scope.Session));
             },
             cancellationToken).ConfigureAwait(false);
         if (isIndexing)
@@ -81,11 +81,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
 
     internal override IReadOnlyList<string> Tables(SqliteSession session) => [Documents.Table];
 
-    protected override void Compare(SqliteSession session)
-    {
-        base.Compare(session);
-        Documents.Shapes.Check(session);
-    }
+    protected override void Compare(SqliteSession session) => Documents.Shapes.Check(session);
 
     /// <summary>The projection's code runs between transactions, so that it holds up no other projection. If another connection changes
     /// the file meanwhile, the batches are folded again inside one transaction.</summary>

@@ -6,7 +6,7 @@ namespace Daybook.Embedded.Sqlite;
 
 /// <summary>One version of a projection that writes its own tables, in the transaction that moves its checkpoint.</summary>
 internal sealed class SqliteRelationalWriter(SqliteDatabase database, ProjectionId projection, IRelationalProjection code)
-    : SqliteWriter(database, projection, ProjectionAttribute.IsAtomic(code.GetType()))
+    : SqliteWriter(database, projection)
 {
     /// <summary>Bounds a write whose events turn out to be slower than the last ones.</summary>
     private const int LargestWrite = 1024;
@@ -30,7 +30,7 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
                     Rewind(session);
                 if (isLost || !Checkpoints.HasStarted(session))
                     await CreateAsync(session, cancellationToken).ConfigureAwait(false);
-                return Claim(session, partition, epoch);
+                return Checkpoints.Claim(session, partition, epoch);
             },
             cancellationToken);
 

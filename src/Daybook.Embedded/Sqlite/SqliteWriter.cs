@@ -3,12 +3,10 @@ using Daybook.Projections;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>What writers of documents and of other tables have in common: their checkpoints.</summary>
-internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection, bool isAtomic)
-    : IAtomicWriter, IOrderedWriter, ICheckedWriter, IGroupedWriter
+internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection)
+    : IAtomicWriter, ICheckedWriter, IGroupedWriter
 {
     public ProjectionId Projection => projection;
-
-    public bool IsAtomic => isAtomic;
 
     public bool IsShared => false;
 
@@ -34,9 +32,9 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     }
 
     /// <summary>One process runs the projections of a file, so it needs no claim to keep others from deciding.</summary>
-    public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken) =>
+    public ValueTask<string?> ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start, CancellationToken cancellationToken) =>
         database.Writes.RunAsync(
-            scope => Positions.Choose(scope.Session, wantsOrder, Checkpoints.HasStarted(scope.Session)), cancellationToken);
+            scope => Positions.Choose(scope.Session, start, Checkpoints.HasStarted(scope.Session)), cancellationToken);
 
     public virtual DocumentWeight? Weight => null;
 
@@ -52,14 +50,14 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
             : MoveAsync(batch, gathered, cancellationToken);
     }
 
-    public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => database.Writes.RunAsync(
-        scope => (SqlitePositions.HasTable(scope.Session) ? Positions.Read(scope.Session) : null) ?? "", cancellationToken);
+    public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
+        database.Writes.RunAsync(scope => Positions.Find(scope.Session) ?? "", cancellationToken);
 
-    public async ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken) =>
-        File.Exists(database.Path)
-        && await database.Writes.RunAsync(scope => HasSeveralPartitions(scope.Session), cancellationToken).ConfigureAwait(false)
-            ? await ReadPositionAsync(cancellationToken).ConfigureAwait(false)
-            : null;
+    public ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken) => !File.Exists(database.Path)
+        ? default
+        : database.Writes.RunAsync(
+            scope => HasSeveralPartitions(scope.Session) && Positions.Find(scope.Session) is not "" and var found ? found ?? "" : null,
+            cancellationToken);
 
     public abstract ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
@@ -90,27 +88,22 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     protected void Rewind(SqliteSession session)
     {
         Checkpoints.Rewind(session);
-        if (SqlitePositions.HasTable(session) && Positions.Read(session) is { } position)
-            Positions.Write(session, IOrderedWriter.IsOrdered(position) ? IOrderedWriter.Start : "");
+        if (Positions.Find(session) is { } position)
+            Positions.Write(session, StoredOrder.StartOf(position));
     }
 
     /// <summary>Compares the code with a version that has started.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it needs a new version.</exception>
-    protected virtual void Compare(SqliteSession session) => Positions.Check(session, isAtomic);
+    protected virtual void Compare(SqliteSession session)
+    {
+    }
 
     /// <summary>Writes a batch in one transaction, between <see cref="IsNew"/> and <see cref="Advance"/>.</summary>
     /// <param name="batch">The events.</param>
-    /// <param name="atomic">What an atomic projection stores with them; null for any other.</param>
+    /// <param name="atomic">What an ordered build stores with them; null for any other.</param>
     /// <param name="gathered">Completes when the batches that may share its transaction are queued.</param>
     /// <param name="cancellationToken">Stops waiting for the batch's turn.</param>
     protected abstract ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, Task gathered, CancellationToken cancellationToken);
-
-    /// <inheritdoc cref="SqliteCheckpoints.Claim"/>
-    protected JournalOffset Claim(SqliteSession session, PartitionId partition, Epoch epoch)
-    {
-        Positions.Admit(session, isAtomic, Checkpoints.HasStarted(session));
-        return Checkpoints.Claim(session, partition, epoch);
-    }
 
     /// <summary>Whether a batch has events that are not applied yet: those from the offset <paramref name="next"/> on.</summary>
     protected bool IsNew(SqliteSession session, ProjectionBatch batch, AtomicBatch? atomic, out JournalOffset next)

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Daybook.Core.Rpc;
+using Daybook.Core.Log;
 using Daybook.Orleans.Storage;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;

@@ -49,7 +49,7 @@ internal sealed class SiloPartitions(IBookHost host, BookSilos silos, RemoteSilo
     /// cluster's, or has stopped and may continue with another id.</exception>
     public BookDescription Describe() => (Node.Stop ?? Placer.WhyNotAdmitted) is { } why
         ? throw new DaybookException(ErrorCode.Unavailable, why.Message)
-        : new(Node.Book, Node.Partitions, Node.Placement.ToStored());
+        : new(Node.Book, Node.Partitions, Node.Placement.ToStored(), Node.Level.Value);
 
     private SiloAddress? PlaceOf(PartitionId partition) => _placer?.Places.ElementAtOrDefault(partition.Value);
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
-using Daybook.Core.Model;
 
 namespace Daybook.Orleans.Storage;
 
@@ -20,6 +19,9 @@ internal static class TypeLayout
     /// <summary>The fields of a type and of its bases.</summary>
     public static Field[] FieldsOf(Type type) => s_fields.GetOrAdd(type, static type =>
         [.. type.GetFields(Declared).Select(field => new Field(field)), .. type.BaseType is { } parent ? FieldsOf(parent) : []]);
+
+    public static bool IsOfFramework(Type type) =>
+        type.Namespace is { } name && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal));
 
     /// <summary>Changes when a member is added, removed, renamed or given another type or number: in a type that a value holds, or in one
     /// that such a type declares.</summary>
@@ -59,7 +61,7 @@ internal static class TypeLayout
         {
             if (!seen.Add(type))
                 continue;
-            var isOwn = !type.IsArray && !KnownTypes.IsOfFramework(type);
+            var isOwn = !type.IsArray && !IsOfFramework(type);
             Type[] parts = type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
             foreach (var part in isOwn ? parts.Concat(FieldsOf(type).Select(field => field.Info.FieldType)) : parts)
                 next.Enqueue(part);
@@ -76,7 +78,7 @@ internal static class TypeLayout
             var end = info.Name.IndexOf('>', StringComparison.Ordinal);
             (Info, Name) = (info, end > 0 ? info.Name[1..end] : info.Name);
             var property = end > 0 ? Array.Find(info.DeclaringType!.GetProperties(Declared), found => found.Name == Name) : null;
-            IsOfFramework = KnownTypes.IsOfFramework(info.DeclaringType!);
+            IsOfFramework = TypeLayout.IsOfFramework(info.DeclaringType!);
             IsLeftOut = info.CustomAttributes.Concat(property?.CustomAttributes ?? []).Select(mark => mark.AttributeType.Name)
                 .Any(mark => mark == nameof(NonSerializedAttribute) || mark.Contains("Ignore", StringComparison.Ordinal));
         }

@@ -2,7 +2,6 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Daybook.Core.Model;
 
 namespace Daybook.Orleans.Storage;
 
@@ -32,7 +31,7 @@ internal sealed class ValueShape(Type type)
     public PropertyInfo[] Settings { get; } = Array.FindAll(
         type.GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic),
         property => property.Name is "Comparer" or "KeyComparer" or "ValueComparer" or "Dictionary" or "Set"
-            && KnownTypes.IsOfFramework(property.DeclaringType!));
+            && TypeLayout.IsOfFramework(property.DeclaringType!));
 
     public static ValueShape Of(object value) => s_shapes.GetOrAdd(value.GetType(), static type => new ValueShape(type));
 
@@ -73,7 +72,7 @@ internal sealed class ValueShape(Type type)
         if (type.IsAssignableTo(typeof(IEnumerable)))
             return Array.Exists(type.GetInterfaces(), face => face.Name is "ISet`1" or "IDictionary`2" or "IProducerConsumerCollection`1")
                 ? ValueKind.UnorderedItems : ValueKind.Items;
-        return KnownTypes.IsOfFramework(type) && !type.IsGenericType
+        return TypeLayout.IsOfFramework(type) && !type.IsGenericType
             && type.GetMethod(nameof(ToString), Type.EmptyTypes)!.DeclaringType != typeof(object) ? ValueKind.Text : ValueKind.Fields;
     }
 

@@ -18,6 +18,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
 
     private readonly string _get = $"select document from {target.View} where key = $1";
     private readonly ReadyIndexes _ready = new(target.View, target.Indexes);
+    private readonly PositionCheck _check = new(database.Schema, target.Build.Projection);
     private volatile bool _hasRead;
 
     public bool SupportsChoices => true;
@@ -25,12 +26,19 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     /// <summary>How documents are serialized.</summary>
     public JsonSerializerOptions Json => target.Json;
 
-    public Func<CancellationToken, ValueTask>? Gate { get; set; }
+    public IReadGate? Gate { get; set; }
 
     /// <summary>The view that documents are selected from.</summary>
     internal string Source => target.View;
 
-    internal PreviousDocuments<TDocument> Previous => field ??= new(database, target, this);
+    internal PreviousDocuments<TDocument> Previous => field ??= new(database, target, Stale);
+
+    private bool IsStale { get; init; }
+
+    /// <summary>Also reads the catalog for this one, which needs no wait for the projection.</summary>
+    private PostgresReadModel<TDocument> Stale => IsStale ? this : field ??= new(database, target) { Gate = Gate, IsStale = true };
+
+    public IReadModel<TDocument> AllowStale() => Stale;
 
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default)
     {
@@ -68,7 +76,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
             return await new IndexScan<TDocument>(this, null, plan).FindAsync(after, limit, cancellationToken).ConfigureAwait(false);
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
-        return await ReadAsync(command => statement(command).Find(after, limit), RowOf, cancellationToken)
+        return await ReadAsync(command => statement(command).Find(after, limit), row => RowOf(row, plan), cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -78,7 +86,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
             return null;
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
-        return await ReadAsync(command => statement(command).Find(null, limit, offset), RowOf, cancellationToken)
+        return await ReadAsync(command => statement(command).Find(null, limit, offset), row => RowOf(row, plan), cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -103,7 +111,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     /// <summary>Prepares to write a plan for the indexes that exist.</summary>
     internal async ValueTask<Func<NpgsqlCommand, PlanStatement>> StatementAsync(QueryPlan plan, CancellationToken cancellationToken)
     {
-        var indexes = _ready.Known ?? _ready.Found(await ReadAsync(_ready.Fill, row => row.GetString(0), cancellationToken)
+        var indexes = _ready.Known ?? _ready.Found(await Stale.ReadAsync(_ready.Fill, row => row.GetString(0), cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false));
         return command => new PlanStatement(command, Source, plan) { Indexes = indexes };
     }
@@ -116,20 +124,40 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         Action<NpgsqlCommand> fill, Func<NpgsqlDataReader, TRow> read, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var guard = new GuardedToken(cancellationToken);
-        await using var connection = await ConnectAsync(guard).ConfigureAwait(false);
-        await using var command = connection.CreateCommand();
-        fill(command);
-        if (await ExecuteAsync(command, guard).ConfigureAwait(false) is not { } reader)
-            yield break;
-        try
+        for (var reads = 0; ; reads++)
         {
-            while (await NextAsync(reader, guard).ConfigureAwait(false))
-                yield return read(reader);
+            var needed = await PassAsync(reads, cancellationToken).ConfigureAwait(false);
+            await using var connection = await ConnectAsync(guard).ConfigureAwait(false);
+            await using var command = connection.CreateCommand();
+            fill(command);
+            var isChecked = _check.TryAdd(command, needed);
+            if (await ExecuteAsync(command, guard).ConfigureAwait(false) is not { } reader)
+                yield break;
+            try
+            {
+                var hasRow = await NextAsync(reader, guard).ConfigureAwait(false);
+                if (isChecked && PositionCheck.HasFailed(reader))
+                    continue;
+                for (; hasRow && !reader.IsDBNull(0); hasRow = await NextAsync(reader, guard).ConfigureAwait(false))
+                    yield return read(reader);
+                yield break;
+            }
+            finally
+            {
+                await CloseAsync(reader).ConfigureAwait(false);
+            }
         }
-        finally
-        {
-            await CloseAsync(reader).ConfigureAwait(false);
-        }
+    }
+
+    /// <inheritdoc cref="IReadGate.PassAsync"/>
+    private async ValueTask<JournalOffset[]> PassAsync(int reads, CancellationToken cancellationToken)
+    {
+        if (Gate is null)
+            return [];
+        if (!IsStale)
+            return await Gate.PassAsync(reads, cancellationToken).ConfigureAwait(false);
+        await Gate.PassStaleAsync(cancellationToken).ConfigureAwait(false);
+        return [];
     }
 
     /// <summary>The caller may run other queries while it enumerates, so enumerations must never hold all connections. A short result is
@@ -181,10 +209,10 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         return new(key, target.Parse(reader.GetFieldValue<byte[]>(1), key));
     }
 
-    private (QueryPosition Position, TDocument Document) RowOf(NpgsqlDataReader reader)
+    private (QueryPosition Position, TDocument Document) RowOf(NpgsqlDataReader reader, QueryPlan plan)
     {
         var (key, document) = PairOf(reader);
-        var values = Enumerable.Range(2, reader.FieldCount - 2).Select(column => reader.IsDBNull(column) ? null : reader.GetString(column));
+        var values = Enumerable.Range(2, plan.Order.Count).Select(column => reader.IsDBNull(column) ? null : reader.GetString(column));
         return (new QueryPosition(key, [.. values]), document);
     }
 
@@ -240,8 +268,6 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     {
         try
         {
-            if (Gate is { } gate)
-                await gate(guard.Token).ConfigureAwait(false);
             return await database.OpenAsync(guard.Token, ConnectionUse.Query, target.Build.Projection.Name).ConfigureAwait(false);
         }
         catch (Exception error) when (guard.Meaning(error) is { } meaning)

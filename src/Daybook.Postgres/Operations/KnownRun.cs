@@ -30,7 +30,7 @@ internal sealed record KnownRun(RunRow Run, bool IsCurrent)
         foreach (var build in builds.Select(row => row.Key))
         {
             var position = await new PositionCommands(build, context.Schema).FindAsync(connection, cancellationToken).ConfigureAwait(false);
-            orders[(build.Projection, build.Number)] = IOrderedWriter.ViewOf(position);
+            orders[(build.Projection, build.Number)] = StoredOrder.ViewOf(position);
         }
         return runs.ConvertAll(run => run with { Order = orders.GetValueOrDefault(run.Run.Build) });
     }

@@ -88,7 +88,7 @@ internal static class Verification
         {
             "" when partitions > 1 => "This build runs by partition, so rows that depend on the order of several streams can differ in a "
                 + "rebuild. A rebuild follows the book's order, unless the projection opts out.",
-            var position when position.StartsWith(IOrderedWriter.Left, StringComparison.Ordinal) =>
+            var position when position.StartsWith(StoredOrder.Left, StringComparison.Ordinal) =>
                 "This build left the book's order while a partition was parked. A rebuild follows the order again.",
             _ => null,
         };

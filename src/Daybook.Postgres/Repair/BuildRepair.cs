@@ -64,7 +64,7 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
             $"update {schema}.builds set made = false, created_at = clock_timestamp()",
             $"delete from {schema}.raw_tables", $"delete from {schema}.skips", $"delete from {schema}.runs",
             .. hasPositions is null ? Array.Empty<string>()
-                : [$"update {schema}.positions set position = coalesce(substring(position from '^{IOrderedWriter.Start}'), '')"],
+                : [$"update {schema}.positions set position = coalesce(substring(position from '^{StoredOrder.Start}'), '')"],
         ];
         foreach (var change in changes)
             await connection.ExecuteAsync($"{change} where {Row}", token, _key).ConfigureAwait(false);

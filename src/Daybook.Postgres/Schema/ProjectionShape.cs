@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using Daybook.Projections;
 
 namespace Daybook.Postgres.Schema;
 
@@ -11,6 +10,9 @@ namespace Daybook.Postgres.Schema;
 /// </summary>
 internal static partial class ProjectionShape
 {
+    /// <summary>Precedes the shape of a version that a release up to 0.6.0 stored with <c>Atomic</c>.</summary>
+    internal const string AtomicPrefix = "atomic; ";
+
     internal static string OfDocument(Type projection, Type document) => $"{Events(projection)}; document {PropertyText.Of(document)}";
 
     internal static string OfSchema(Type projection, IEnumerable<Type> stored) =>
@@ -21,14 +23,17 @@ internal static partial class ProjectionShape
         var names = MentionedTypes.In(projection)
             .Select(t => t.GetCustomAttribute<EventTypeAttribute>()?.Name)
             .OfType<string>().Distinct().Order(StringComparer.Ordinal);
-        return $"{(ProjectionAttribute.IsAtomic(projection) ? "atomic; " : "")}events {string.Join(", ", names)}";
+        return $"events {string.Join(", ", names)}";
     }
 
-    /// <summary>Separates the event types from the rest of "kind: shape".</summary>
-    internal static (string Declared, string Events) Split(string code) =>
-        EventList().Match(code) is { Success: true } list ? (code.Remove(list.Index, list.Length), list.Value) : (code, "");
+    /// <summary>Separates the event types from the rest of "kind: shape", and leaves out the <see cref="AtomicPrefix"/>.</summary>
+    internal static (string Declared, string Events) Split(string code)
+    {
+        code = code.Replace($": {AtomicPrefix}events ", ": events ", StringComparison.Ordinal);
+        return EventList().Match(code) is { Success: true } list ? (code.Remove(list.Index, list.Length), list.Value) : (code, "");
+    }
 
     // The shape of the events table starts with the same word, and has no such list.
-    [GeneratedRegex(@"(?<=^[^:]*: (atomic; )?events )(?!table \().*?(?=; |$)")]
+    [GeneratedRegex(@"(?<=^[^:]*: events )(?!table \().*?(?=; |$)")]
     private static partial Regex EventList();
 }

@@ -111,13 +111,13 @@ internal sealed class BatchTransaction(
     }
 
     private async ValueTask<(JournalOffset Next, Epoch Epoch, string? Position)> BeginAsync(
-        NpgsqlConnection connection, ProjectionBatch batch, bool isAtomic, IPartitionFold? fold, CancellationToken cancellationToken)
+        NpgsqlConnection connection, ProjectionBatch batch, bool isOrdered, IPartitionFold? fold, CancellationToken cancellationToken)
     {
         await using var begin = new NpgsqlBatch(connection) { BatchCommands = { connection.Mark(_liftsTimeouts) } };
         if (!database.Options.SynchronousCommit)
             begin.BatchCommands.Add(new("set local synchronous_commit to off"));
         begin.BatchCommands.Add(checkpoints.Read(batch.Partition));
-        if (isAtomic)
+        if (isOrdered)
             begin.BatchCommands.Add(positions.Read());
         var load = fold?.Load();
         if (load is not null)
@@ -125,7 +125,7 @@ internal sealed class BatchTransaction(
         await using var reader = await begin.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         await reader.NextResultAsync(cancellationToken).ConfigureAwait(false); // past the mark
         var row = await CheckpointCommands.RowAsync(reader, cancellationToken).ConfigureAwait(false);
-        var hasPosition = isAtomic && await reader.NextResultAsync(cancellationToken).ConfigureAwait(false)
+        var hasPosition = isOrdered && await reader.NextResultAsync(cancellationToken).ConfigureAwait(false)
             && await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
         var position = hasPosition ? reader.GetString(0) : null;
         if (load is not null && await reader.NextResultAsync(cancellationToken).ConfigureAwait(false))

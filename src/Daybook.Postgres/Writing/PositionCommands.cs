@@ -5,7 +5,7 @@ using Npgsql;
 namespace Daybook.Postgres.Writing;
 
 /// <summary>
-/// The statements on the position of an atomic or ordered build. The first such build creates the table. It is not part of a
+/// The statements on the position of an ordered build. The first such build creates the table. It is not part of a
 /// migration, so earlier releases still open the schema; the foreign key deletes a row when any release drops its build.
 /// </summary>
 internal sealed class PositionCommands(BuildKey build, SchemaName schema)
@@ -47,7 +47,7 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
         return await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as string;
     }
 
-    /// <inheritdoc cref="IOrderedWriter.ReadCurrentPositionAsync"/>
+    /// <inheritdoc cref="IAtomicWriter.ReadCurrentPositionAsync"/>
     internal async Task<string?> ReadCurrentAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         var current = await connection.ScalarAsync(
@@ -57,10 +57,11 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
             where p.name = $1 and p.version = $2 and c.partition > 0 limit 1
             """,
             cancellationToken, build.Projection.Name, build.Projection.Version).ConfigureAwait(false);
-        return current is int number
-            ? await new PositionCommands(new(build.Projection, number), schema).ReadAsync(connection, cancellationToken)
-                .ConfigureAwait(false)
-            : null;
+        if (current is not int number)
+            return null;
+        var found = await new PositionCommands(new(build.Projection, number), schema).FindAsync(connection, cancellationToken)
+            .ConfigureAwait(false);
+        return found is "" ? null : found ?? "";
     }
 
     internal NpgsqlBatchCommand Read() => Of(_read);
@@ -88,17 +89,24 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
         },
     };
 
-    /// <summary>Whether the build follows the book's order; null if it is new, and locked until the caller has decided.</summary>
-    internal async Task<bool?> IsOrderedAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <summary>Finds out whether the build has begun, and with which position. A new one is locked until the caller has decided.</summary>
+    internal async Task<(bool IsNew, string? Position)> LockAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         await connection.LockAsync($"daybook order {schema.Name}.{build}", cancellationToken).ConfigureAwait(false);
-        if (IOrderedWriter.IsOrdered(await ReadAsync(connection, cancellationToken).ConfigureAwait(false)))
-            return true;
+        if (await FindAsync(connection, cancellationToken).ConfigureAwait(false) is { } position)
+            return (false, position);
         // The checkpoints of a shadow exist before its first claim.
         var claims = Of($"select 1 from {schema}.checkpoints where {Row} and (stop_at is null or epoch > 0) limit 1");
         await using var batch = new NpgsqlBatch(connection) { BatchCommands = { claims } };
-        return await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is null ? null : false;
+        return (await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is null, null);
     }
+
+    /// <summary>Whether 0.6.0 would run any build of the version without a mark, because it has stored the version with <c>Atomic</c>.
+    /// </summary>
+    internal async Task<bool> IsUnmarkedAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+        await connection.ScalarAsync(
+            $"select starts_with(shape, $3) from {schema}.projections where name = $1 and version = $2", cancellationToken,
+            build.Projection.Name, build.Projection.Version, ProjectionShape.AtomicPrefix).ConfigureAwait(false) is true;
 
     /// <summary>Unlike <c>to_regclass</c>, this sees a table that was created while the transaction waited for a lock.</summary>
     private async Task<bool> HasTableAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>

@@ -5,7 +5,7 @@ using Npgsql;
 namespace Daybook.Postgres.Writing;
 
 /// <summary>Writes one build of a projection of any kind: its claims, its batches, and its tables.</summary>
-internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, ICheckedWriter, IGroupedWriter, IBulkClaims
+internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, IGroupedWriter, IBulkClaims
 {
     /// <summary>A larger batch gains nothing from sharing, and would delay the others.</summary>
     private const int MostSharedEvents = 2048;
@@ -24,10 +24,11 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, 
     /// <summary>The last cache that came with a batch. A batch that is written alone may come without it, and still outdates it.</summary>
     private DocumentCache? _documents;
 
-    internal PostgresProjectionWriter(PostgresDatabase database, SharedWrites shared, IProjectionTarget target, bool isAtomic)
+    internal PostgresProjectionWriter(PostgresDatabase database, SharedWrites shared, IProjectionTarget target)
     {
         (_shared, _sharing) = (shared, new SharingBuild(target));
-        (_database, _target, IsAtomic) = (database, target, isAtomic);
+        _database = database;
+        _target = target;
         _positions = new PositionCommands(target.Build, database.Schema);
         _checkpoints = new CheckpointCommands(target.Build, database);
         _transaction = new BatchTransaction(database, target.Build, _checkpoints, _positions);
@@ -38,10 +39,6 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, 
     public ProjectionId Projection => _target.Build.Projection;
 
     public int Build => _target.Build.Number;
-
-    public bool IsAtomic { get; }
-
-    public bool IsShared => true;
 
     public DocumentWeight? Weight => _target.Weight;
 
@@ -112,18 +109,20 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, 
     public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken) =>
         WriteAsync(batch, null, MayShare(batch) ? gathered : null, cancellationToken);
 
-    public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken) =>
+    public ValueTask<string?> ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start, CancellationToken cancellationToken) =>
         InTransactionAsync(
             async connection =>
             {
                 await EnsureKnownAsync(connection, cancellationToken).ConfigureAwait(false);
-                if (await _positions.IsOrderedAsync(connection, cancellationToken).ConfigureAwait(false) is { } stored)
+                if (await _positions.LockAsync(connection, cancellationToken).ConfigureAwait(false) is (IsNew: false, var stored))
                     return stored;
-                if (wantsOrder)
-                    await _positions.EnsureAsync(connection, IOrderedWriter.Start, cancellationToken).ConfigureAwait(false);
+                var first = await _positions.IsUnmarkedAsync(connection, cancellationToken).ConfigureAwait(false) ? "" : start;
+                if (first is not null)
+                    await _positions.EnsureAsync(connection, first, cancellationToken).ConfigureAwait(false);
                 // Epoch 0 records the book, and leaves the partition to the one runner.
-                await _checkpoints.ClaimAsync(connection, partition, wantsOrder ? default : epoch, cancellationToken).ConfigureAwait(false);
-                return wantsOrder;
+                await _checkpoints.ClaimAsync(connection, partition, first is null ? epoch : default, cancellationToken)
+                    .ConfigureAwait(false);
+                return first;
             },
             cancellationToken);
 
@@ -190,8 +189,6 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IOrderedWriter, 
         CancellationToken cancellationToken)
     {
         await EnsureKnownAsync(connection, cancellationToken).ConfigureAwait(false);
-        if (IsAtomic && partition.Value == 0)
-            await _positions.EnsureAsync(connection, "", cancellationToken).ConfigureAwait(false);
         return await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false)
             ?? throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
     }

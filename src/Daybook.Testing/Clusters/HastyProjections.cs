@@ -1,3 +1,4 @@
+using System.Reflection;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Reactions;
@@ -12,12 +13,15 @@ internal sealed class HastyProjections(MemoryProjections sink) : IProjectionSink
 
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class =>
-        sink.Writer(projection) is var writer && writer is IAtomicWriter { IsAtomic: true } ? writer : new HastyWriter(writer);
+        sink.Writer(projection) is var writer && DeclaresOrder(projection.GetType()) ? writer : new HastyWriter(writer);
 
     public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => sink.ReadModel(projection);
 
     public ICheckpoints Checkpoints(string name) => sink.Checkpoints(name);
+
+    private static bool DeclaresOrder(Type projection) => DocumentLookups.AreUsedBy(projection)
+        || projection.GetCustomAttribute<ProjectionAttribute>() is { Order: ProjectionOrder.ByCommand or ProjectionOrder.ByRecord };
 
     private sealed class HastyWriter(IProjectionWriter writer) : IProjectionWriter
     {

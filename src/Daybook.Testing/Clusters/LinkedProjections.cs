@@ -13,8 +13,7 @@ internal sealed class LinkedProjections(MemoryProjections sink, StrongBox<Guid?>
     public bool CanRollBack => false;
 
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
-        where TDocument : class => sink.Writer(projection) is var writer && writer is IAtomicWriter { IsAtomic: true } ? writer
-        : new LinkedWriter(writer, link, process);
+        where TDocument : class => new LinkedWriter(sink.Writer(projection), link, process);
 
     public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => sink.ReadModel(projection);
@@ -33,21 +32,18 @@ internal sealed class LinkedProjections(MemoryProjections sink, StrongBox<Guid?>
     public ValueTask<Guid?> ReadMarkAsync(CancellationToken cancellationToken) =>
         link.CallAsync(process, () => new ValueTask<Guid?>(stored.Value), cancellationToken);
 
-    private sealed class LinkedWriter(IProjectionWriter writer, SimulatedLink link, Scheduler process) : IAtomicWriter, IOrderedWriter
+    private sealed class LinkedWriter(IProjectionWriter writer, SimulatedLink link, Scheduler process) : IAtomicWriter
     {
         public ProjectionId Projection => writer.Projection;
 
-        public bool IsAtomic => false;
-
-        public bool IsShared => true;
-
-        public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken) =>
+        public ValueTask<string?> ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start,
+            CancellationToken cancellationToken) =>
             link.CallAsync(
-                process, () => ((IOrderedWriter)writer).ChooseOrderAsync(partition, epoch, wantsOrder, cancellationToken),
+                process, () => ((IAtomicWriter)writer).ChooseOrderAsync(partition, epoch, start, cancellationToken),
                 cancellationToken);
 
         public ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken) =>
-            link.CallAsync(process, () => ((IOrderedWriter)writer).ReadCurrentPositionAsync(cancellationToken), cancellationToken);
+            link.CallAsync(process, () => ((IAtomicWriter)writer).ReadCurrentPositionAsync(cancellationToken), cancellationToken);
 
         public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
             link.CallAsync(process, () => ((IAtomicWriter)writer).ReadPositionAsync(cancellationToken), cancellationToken);

@@ -36,9 +36,9 @@ internal sealed class ServingBank : IAsyncDisposable
 
     public Task<Answer> OpenAsync(string account) => Client.PostAsync("/accounts", $$"""{"account":"{{account}}","currencies":["EUR"]}""");
 
-    /// <summary>Asserts that the process is up, names why it is not ready, serves the page and the read models that have been built,
-    /// and refuses writes with the reason.</summary>
-    public async Task ExpectStandbyAsync(string reason, bool hasReadModels = true)
+    /// <summary>Asserts that the process is up, names why it is not ready, serves the page, and refuses queries and writes with the
+    /// reason.</summary>
+    public async Task ExpectStandbyAsync(string reason)
     {
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/health/live")).Status);
         await Wait.UntilAsync(async () => // a slow host opens its port before it knows the reason
@@ -48,8 +48,7 @@ internal sealed class ServingBank : IAsyncDisposable
             return ready.Text.Contains(reason, StringComparison.Ordinal);
         }, $"health named '{reason}'");
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).Status);
-        if (hasReadModels)
-            Assert.Equal(HttpStatusCode.OK, (await GetAsync("/balances")).Status);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await GetAsync("/balances")).Status);
         var refused = await OpenAsync("refused");
         Assert.Contains("not owned here", refused.Problem(503), StringComparison.Ordinal);
         Assert.Equal("NotOwner", refused.Text("code"));

@@ -26,11 +26,11 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
 
     [Fact, Soak]
     public Task Second_bank_on_a_folder_takes_over_from_one_that_stops_in_order() =>
-        Second_bank_on_a_folder_serves_read_models_refuses_writes_and_takes_over("SIGTERM");
+        Second_bank_on_a_folder_refuses_queries_and_writes_and_takes_over("SIGTERM");
 
     [Theory]
     [InlineData("SIGKILL")]
-    public async Task Second_bank_on_a_folder_serves_read_models_refuses_writes_and_takes_over(string signal)
+    public async Task Second_bank_on_a_folder_refuses_queries_and_writes_and_takes_over(string signal)
     {
         await using var first = await ServingBank.StartAsync(_folder);
         await first.ReadyAsync();
@@ -55,7 +55,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         await first.ReadyAsync();
         Assert.Equal(201, (await first.OpenAsync("a")).Status);
         await using var second = await ServingBank.StartAsync(_folder, "--bookkeeper", cluster.ConnectString, "--data", "second");
-        await second.ExpectStandbyAsync($"process {first.Process.Id} on ", hasReadModels: false);
+        await second.ExpectStandbyAsync($"process {first.Process.Id} on ");
         await TakesOverAsync(first, second, signal, sessions);
     }
 
@@ -73,7 +73,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
     public async Task Bank_starts_while_ZooKeeper_is_down_and_ends_on_SIGTERM()
     {
         await using var bank = await ServingBank.StartAsync(_folder, "--bookkeeper", $"127.0.0.1:{ServingBank.ClosedPort()}");
-        await bank.ExpectStandbyAsync("store of the book", hasReadModels: false);
+        await bank.ExpectStandbyAsync("store of the book");
         await bank.TerminateAsync();
     }
 

@@ -14,6 +14,7 @@ public sealed class BatchMemoryTests
 
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _records = new();
+    private int _partitions = 1;
 
     [Theory, InlineData(1), InlineData(100_000)]
     public async Task Reads_end_with_the_record_that_fills_their_limit_and_miss_nothing(long bytes)
@@ -37,6 +38,7 @@ public sealed class BatchMemoryTests
     [Fact]
     public async Task Consumers_finish_without_free_memory_and_hold_none_afterwards()
     {
+        _partitions = 2; // one partition needs no merge
         await FillAsync();
         await using var book = await Builder().AddProjection<Plain, Count>().AddProjection<Twin, TwinCount>()
             .AddProjection<Whole, WholeCount>().OpenAsync();
@@ -86,7 +88,7 @@ public sealed class BatchMemoryTests
     }
 
     private DaybookBuilder Builder() =>
-        Books.Builder(_ledgers, _records, o => (o.Partitions, o.MemoryBudget) = (1, 16 << 20)).AddHandlers(typeof(Pads))
+        Books.Builder(_ledgers, _records, o => (o.Partitions, o.MemoryBudget) = (_partitions, 16 << 20)).AddHandlers(typeof(Pads))
             .UseProjectionSink(_ => new(new Daybook.Projections.Memory.MemoryProjections()));
 
     private async Task FillAsync()
@@ -124,13 +126,13 @@ public sealed class BatchMemoryTests
         public T? Apply(string key, T? document, ProjectedEvent projected) => next(document);
     }
 
-    [Projection("plain")]
+    [Projection("plain", Order = ProjectionOrder.ByPartition)]
     private sealed class Plain() : Counting<Count>(count => new((count?.Value ?? 0) + 1));
 
-    [Projection("twin")]
+    [Projection("twin", Order = ProjectionOrder.ByPartition)]
     private sealed class Twin() : Counting<TwinCount>(count => new((count?.Value ?? 0) + 1));
 
-    [Projection("whole", Atomic = true)]
+    [Projection("whole", Order = ProjectionOrder.ByCommand)]
     private sealed class Whole() : Counting<WholeCount>(count => new((count?.Value ?? 0) + 1));
 
     [Projection("broken")]

@@ -57,7 +57,7 @@ public abstract class ReactingConsumer : Consumer, IReaction
 internal enum ConsumerKind
 {
     Documents,
-    AtomicDocuments,
+    PartitionedDocuments,
     Reaction,
     ScopedReaction,
     Outlet,
@@ -71,7 +71,7 @@ internal enum ConsumerKind
 /// <param name="Receives">The types in its <see cref="ReceivesEngineEventsAttribute"/>; null without one.</param>
 internal sealed record Combination(ConsumerKind Kind, Type Way, string[]? Categories, string[]? Types, Type[]? Receives)
 {
-    public bool IsProjection => Kind is ConsumerKind.Documents or ConsumerKind.AtomicDocuments;
+    public bool IsProjection => Kind is ConsumerKind.Documents or ConsumerKind.PartitionedDocuments;
 
     public override string ToString() => $"{Kind} {Way.Name}{(Categories is null ? "" : " Categories")}{(Types is null ? "" : " Types")}" +
         (Receives is null ? "" : $" Receives({Receives.Length})");
@@ -87,8 +87,8 @@ internal sealed record Combination(ConsumerKind Kind, Type Way, string[]? Catego
         var select = Kind != ConsumerKind.Outlet ? null : Define(type, "Select", MethodAttributes.Public, typeof(object),
             Way.GetMethod("Selects")!, typeof(Consumer).GetMethod(nameof(Consumer.BodyIf)));
         type.SetCustomAttribute(IsProjection
-            ? Attribute<ProjectionAttribute>(name, ("Atomic", Kind == ConsumerKind.AtomicDocuments), ("Categories", Categories),
-                ("Types", Types))
+            ? Attribute<ProjectionAttribute>(name, ("Categories", Categories), ("Types", Types),
+                ("Order", Kind == ConsumerKind.Documents ? ProjectionOrder.Automatic : ProjectionOrder.ByPartition))
             : Attribute<ReactionAttribute>(name, ("Start", ReactionStart.Beginning)));
         if (Receives is not null)
             (select is null ? type.SetCustomAttribute : (Action<CustomAttributeBuilder>)select.SetCustomAttribute)(

@@ -13,7 +13,7 @@ public sealed class ActiveFailuresTests
     {
         var options = new ProjectionOptions { FirstRetryDelay = TimeSpan.FromSeconds(1), MaxRetryDelay = TimeSpan.FromSeconds(5) };
         var context = new ProjectionRunnerContext(
-            MemoryEventFeed.Decoder, options, Scheduler.ThreadPool, TimeProvider.System, NullLogger.Instance);
+            MemoryEventFeed.Decoder, options, Scheduler.ThreadPool, TimeProvider.System, NullLogger.Instance, new Random(1));
         var failures = new ActiveFailures(
             new("tally", 1), default, new AttemptScope("key", default, context, () => default, () => default), new Random(1));
 

@@ -63,7 +63,7 @@ public sealed class ConcurrentFoldTests
         await Wait.UntilAsync(() => book.Projections.Status.Any(status => status.ParkedAt is not null), "the build is parked");
         var parked = book.Projections.Status.Single(status => status.ParkedAt is not null).ParkedAt!;
         Assert.Equal((4 * Keys) + 4, parked.Version.Value);
-        Assert.Null(await book.ReadModel<Hash>().GetAsync($"{run}/0"));
+        Assert.Null(await book.ReadModel<Hash>().AllowStale().GetAsync($"{run}/0"));
     }
 
     [Fact]

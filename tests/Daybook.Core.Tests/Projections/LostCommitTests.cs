@@ -65,7 +65,7 @@ public sealed class LostCommitTests
         var filled = await book.FillAsync("a", 2);
 
         await Assert.ThrowsAsync<DaybookException>(() => book.ProjectedAsync(filled));
-        Assert.Equal((ErrorCode.StaleEpoch, 5), (book.Projections.Status[0].Code, await book.SumAsync("a")));
+        Assert.Equal((ErrorCode.StaleEpoch, 5), (book.Projections.Status[0].Code, await book.StaleSumAsync("a")));
     }
 
     [Theory, InlineData(true), InlineData(false)]
@@ -80,7 +80,7 @@ public sealed class LostCommitTests
         sink.Lose();
         await book.ProjectedAsync(filled);
 
-        Assert.Equal(5, await book.SumAsync("a"));
+        Assert.Equal(5, await book.StaleSumAsync("a"));
         Assert.Equal(ErrorCode.PoisonEvent, (await Assert.ThrowsAsync<DaybookException>(() => book.ProjectedAsync(poison))).Code);
     }
 
@@ -144,7 +144,7 @@ public sealed class LostCommitTests
         {
             if (flushed.Count == 0)
                 sink.Lose();
-            flushed.Add(book.SumAsync("a").Result);
+            flushed.Add(book.StaleSumAsync("a").Result);
         };
 
         await ReleasedBook.TruncateAsync(book);

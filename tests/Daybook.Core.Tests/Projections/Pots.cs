@@ -52,6 +52,9 @@ internal static class PotBook
         book.Projections.WaitForAsync(PotSums.Name, position, Runs.Limit).AsTask();
 
     public static async Task<int?> SumAsync(this Book book, string pot) => (await book.ReadModel<PotSum>().GetAsync($"pot/{pot}"))?.Amount;
+
+    public static async Task<int?> StaleSumAsync(this Book book, string pot) =>
+        (await book.ReadModel<PotSum>().AllowStale().GetAsync($"pot/{pot}"))?.Amount;
 }
 
 [Projection(Name, Order = ProjectionOrder.ByPartition)]

@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using Daybook.Scheduling;
 using Daybook.Servers;
 using Daybook.Testing.Projections;
 using Daybook.Testing.Simulation;
@@ -10,6 +11,7 @@ namespace Daybook.Core.Tests.Projections;
 public sealed class ReadModelGateTests
 {
     private static readonly ProjectionId s_read = new("lines", 1);
+    private static readonly BuildTarget s_last = BuildTarget.Record(new(default, new JournalOffset(9)));
 
     [Fact]
     public async Task Read_makes_the_owner_store_the_checkpoint_of_records_that_it_has_ignored()
@@ -36,7 +38,6 @@ public sealed class ReadModelGateTests
     public async Task Wait_asks_the_owner_but_trusts_only_the_sink_even_if_the_clock_stands_still()
     {
         var (sink, asked, stopped) = (new TwoVersions(), 0, new ManualTime());
-        await using var host = new ProjectionHost([], MemoryEventFeed.Decoder, new ProjectionOptions(), stopped, new Random(1));
         var site = new ReadModelSite(() => 1, IsSpread: false)
         {
             WaitAtOwner = (_, position, _) =>
@@ -46,10 +47,13 @@ public sealed class ReadModelGateTests
                 return default;
             },
         };
-        var wait = new StoredWait(s_read, new VersionSampler(sink, s_read, host.Context.Scheduler, stopped), host, site);
+        var link = new BuildLink(s_read, site, Scheduler.ThreadPool, stopped)
+        {
+            Sampler = new(sink, s_read, Scheduler.ThreadPool, stopped),
+        };
         using var limit = new CancellationTokenSource(Wait.Limit);
 
-        Assert.True(await wait.TryAsync(new Position(default, new JournalOffset(9)), wasOwnerAsked: false, limit.Token));
+        await link.AtOwnersAsync(s_last, limit.Token);
         Assert.Equal(2, asked);
     }
 
@@ -63,19 +67,18 @@ public sealed class ReadModelGateTests
         var (scheduler, sink) = (new SimulatedScheduler(1), new TwoVersions { State = state });
         scheduler.Run(async () =>
         {
-            await using var host = new ProjectionHost([], MemoryEventFeed.Decoder, null, scheduler.Time, new Random(1), null, scheduler);
             var site = new ReadModelSite(() => 1, IsSpread: true) { Vacancies = standsIn ? new Vacancies(scheduler) : null };
             site.Vacancies?.Set([new Vacancy("lines", default, default)]);
-            var wait = new StoredWait(s_read, new VersionSampler(sink, s_read, scheduler, scheduler.Time), host, site);
+            var link = new BuildLink(s_read, site, scheduler, scheduler.Time) { Sampler = new(sink, s_read, scheduler, scheduler.Time) };
 
-            var waiting = wait.TryAsync(new Position(default, new JournalOffset(9)), wasOwnerAsked: false, default).AsTask();
+            var waiting = link.AtOwnersAsync(s_last, default).AsTask();
             await scheduler.DelayAsync(TimeSpan.FromMinutes(1), scheduler.Time);
             sink.Stored = new JournalOffset(10);
 
             if (fails)
                 Assert.Equal(ErrorCode.Unavailable, (await Assert.ThrowsAsync<DaybookException>(() => waiting)).Code);
             else
-                Assert.True(await waiting);
+                Assert.Empty(await waiting);
         });
     }
 

@@ -32,13 +32,13 @@ public sealed class SharedTailTests : IAsyncLifetime
         for (var i = 0; i < 500; i++)
         {
             var last = _feed.Append("a", new Added(1, "a"));
-            for (var projection = 0; projection < writers.Length && i % 50 == 0; projection++)
+            for (var projection = 0; projection < writers.Length && (i < 30 || i % 50 == 0); projection++)
                 await host.WaitForAsync($"tally{projection}", last, Runs.Limit);
         }
         for (var projection = 0; projection < writers.Length; projection++)
             await host.WaitForAsync($"tally{projection}", new Position(default, _feed.Head.Plus(-1)), Runs.Limit);
         Assert.All(writers, w => Assert.Equal(500, w.GetAsync("a").AsTask().Result!.Sum));
-        Assert.InRange(_decoder.Decoded, 500, 510); // one that starts late may read the first few alone
+        Assert.InRange(_decoder.Decoded, 500, 540); // the first runner may read the first few alone
     }
 
     [Fact]

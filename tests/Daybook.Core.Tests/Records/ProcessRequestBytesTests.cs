@@ -1,10 +1,11 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
+using Daybook.Projections;
 
 namespace Daybook.Core.Tests.Records;
 
-/// <summary>Pins the requests for all bounds and all new records of a process, and those about leads, which level 0.6.0 adds.</summary>
+/// <summary>Pins the requests for all bounds and all new records of a process, and those about leads and current queries.</summary>
 public sealed class ProcessRequestBytesTests
 {
     private readonly OwnerBoundsRpc _request = new(new(3), new(2, 9));
@@ -53,6 +54,34 @@ public sealed class ProcessRequestBytesTests
         Assert.Equal("40 03026162", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
         var response = new RecordDecoder([5]);
         Assert.Equal(new PartitionId(5), request.ReadResponse(ref response));
+    }
+
+    [Fact]
+    public void Request_for_ends_keeps_its_form_and_that_of_its_response()
+    {
+        var request = new EndsRpc(new(3), awaitsParticipants: true);
+        using var encoder = new RecordEncoder();
+
+        request.Write(encoder);
+
+        Assert.Equal("50 0301", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
+        var response = new RecordDecoder([3, 9, 7, 0]);
+        Assert.Equal(new() { [new(3)] = new(9), [new(7)] = new(0) }, request.ReadResponse(ref response));
+    }
+
+    [Fact]
+    public void Request_to_reach_a_target_keeps_its_form_and_that_of_its_response()
+    {
+        var request = new ReachRpc(new(3), new("ab", 2), BuildTarget.Command(new(new(4), new(6))));
+        using var encoder = new RecordEncoder();
+
+        request.Write(encoder);
+
+        Assert.Equal("51 030261620202010406", $"{(int)request.Kind} {Convert.ToHexString(encoder.WrittenSpan)}");
+        var reached = new RecordDecoder([3, 1, 8, 0]);
+        Assert.Equal([new(8), new(0)], request.ReadResponse(ref reached).Stored!);
+        var declined = new RecordDecoder([5, 0]);
+        Assert.Equal(new Reached(new(5), null), request.ReadResponse(ref declined));
     }
 
     [Fact]

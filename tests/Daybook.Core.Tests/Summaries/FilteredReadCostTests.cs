@@ -108,7 +108,7 @@ public sealed class FilteredReadCostTests(ITestOutputHelper output)
         public First? Apply(string key, First? document, ProjectedEvent projected) => new((document?.Events ?? 0) + 1);
     }
 
-    [Projection("by_type", Types = [RefundType], Atomic = true)]
+    [Projection("by_type", Types = [RefundType], Order = ProjectionOrder.ByCommand)]
     public sealed class ByType : IDocumentProjection<Second>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => ["all"];

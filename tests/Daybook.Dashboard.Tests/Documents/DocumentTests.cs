@@ -139,7 +139,7 @@ public sealed class DocumentTests(SharedBrowser shared) : IClassFixture<SharedBr
         await shop.ActAsync("delete-tenant", """{"tenant":"north"}""");
 
         await Wait.UntilAsync(() => IBookHost.Of(shop.Book)!.Local!.Client.Models.Tenants.IsDeleted("north"), "its events are hidden");
-        Assert.NotNull(await shop.Services.GetRequiredService<IReadModel<Level>>().GetAsync("@tenant:north/stock/ink"));
+        Assert.NotNull(await shop.Services.GetRequiredService<IReadModel<Level>>().AllowStale().GetAsync("@tenant:north/stock/ink"));
         await ExpectAsync(shop, 1, "no document with the key", "levels", "stock/ink", "--tenant", "north");
         await ExpectAsync(shop, 1, "no document with the key", "levels", "--", "@tenant:north/stock/ink");
     }

@@ -33,7 +33,7 @@ public sealed class RestoredJournalTests : IDisposable
         await using var again = await OpenAsync();
         await Wait.UntilAsync(() => again.Projections.Status is { Count: 2 } s && s.All(p => p.Code == ErrorCode.OtherBook),
             "both were refused");
-        Assert.Equal(10, (await again.ReadModel<Sum>().GetAsync("all"))!.Count);
+        Assert.Equal(10, (await again.ReadModel<Sum>().AllowStale().GetAsync("all"))!.Count);
         Assert.Contains("with records from offset 5 on that this book's journal has lost", again.Projections.Status[0].Error,
             StringComparison.Ordinal);
     }

@@ -50,7 +50,7 @@ internal class NoteDocuments(Witness witness) : IDocumentProjection<Note>
     }
 }
 
-[Projection(Subject.Own, Atomic = true)]
+[Projection(Subject.Own, Order = ProjectionOrder.ByCommand)]
 internal sealed class AtomicDocuments(Witness witness) : NoteDocuments(witness);
 
 [Projection(Subject.Own)]

@@ -52,7 +52,7 @@ public sealed class CountLegs : IDocumentProjection<Legs>
 
 public sealed record Batons(int Count);
 
-[Projection("batons", Atomic = true)]
+[Projection("batons", Order = ProjectionOrder.ByCommand)]
 public sealed class CountBatons : IDocumentProjection<Batons>
 {
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Gave ? ["all"] : [];

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Rpc;
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Routing;
@@ -30,11 +31,11 @@ public sealed class ClientConnectionTests
         now = "well";
         await UntilAsync(() => connection.WhyNotReady is null && connection.ConfirmAsync(default).AsTask().IsCompletedSuccessfully);
 
-        Task<(Guid, int, PlacementRule)> Describe(Guid? known)
+        Task<DescribedBook> Describe(Guid? known)
         {
             network.Receive("silo", new LetterFrame(Claims.Of(1, _ => now == "no owner" ? Claim.Waiting : Claim.Owning), []).ToBytes());
             return now == "silent" ? throw new TimeoutException()
-                : Task.FromResult((now == "other book" ? s_other : s_book, 1, PlacementRule.Spread));
+                : Task.FromResult(new DescribedBook(now == "other book" ? s_other : s_book, 1, PlacementRule.Spread, BookLevels.V07));
         }
 
         Task UntilAsync(Func<bool> holds) => Wait.UntilAsync(() =>
@@ -65,13 +66,13 @@ public sealed class ClientConnectionTests
         await CheckAsync(2);
         Assert.Null(connection.WhyNotReady);
 
-        Task<(Guid, int, PlacementRule)> Describe(Guid? known)
+        Task<DescribedBook> Describe(Guid? known)
         {
             Claims("first", Claim.Owning, second == "being replaced" ? Claim.Waiting : Claim.None);
             if (responds)
                 Claims("second", Claim.None, Claim.Owning);
             Interlocked.Increment(ref checks);
-            return Task.FromResult((s_book, 2, PlacementRule.Spread));
+            return Task.FromResult(new DescribedBook(s_book, 2, PlacementRule.Spread, BookLevels.V07));
         }
 
         void Claims(string silo, params Claim[] claims) =>

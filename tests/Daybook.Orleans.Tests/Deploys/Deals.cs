@@ -71,10 +71,10 @@ public abstract class WholeLines : IDocumentProjection<WholeLine>
     public WholeLine? Apply(string key, WholeLine? document, ProjectedEvent projected) => new((document?.Times ?? 0) + 1);
 }
 
-[Projection("whole", Atomic = true)]
+[Projection("whole", Order = ProjectionOrder.ByCommand)]
 public sealed class WholeLines1 : WholeLines;
 
-[Projection("whole", Version = 2, Atomic = true)]
+[Projection("whole", Version = 2, Order = ProjectionOrder.ByCommand)]
 public sealed class WholeLines2 : WholeLines;
 
 /// <summary>Its table has no key, so an event that is applied twice shows in the count.</summary>

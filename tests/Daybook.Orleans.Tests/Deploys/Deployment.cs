@@ -155,7 +155,8 @@ internal sealed record Instance(IHost Host)
     }
 
     /// <summary>Counts the documents, as a client that retries transient errors.</summary>
-    public async Task<long> CountAsync()
+    /// <param name="allowsStale">A standby cannot ask the owner what it has acknowledged.</param>
+    public async Task<long> CountAsync(bool allowsStale = false)
     {
         long? count = null;
         await Wait.UntilAsync(
@@ -163,7 +164,7 @@ internal sealed record Instance(IHost Host)
             {
                 try
                 {
-                    count = await Lines.Query().CountAsync();
+                    count = await (allowsStale ? Lines.AllowStale() : Lines).Query().CountAsync();
                 }
                 catch (DaybookException e) when (e.IsTransient)
                 {

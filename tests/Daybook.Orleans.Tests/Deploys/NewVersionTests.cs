@@ -70,7 +70,8 @@ public sealed class NewVersionTests(DeployServer server, ITestOutputHelper outpu
         var next = await deployment.StartAsync(book => book.AddProjection<PatientLines2, Line>(), brake);
         await old.SignAsync(10, 1);
 
-        Assert.Equal(22, await next.Lines.Query().Where(line => line.Version == 1).CountAsync());
+        await Wait.UntilAsync(
+            async () => await next.Lines.AllowStale().Query().Where(line => line.Version == 1).CountAsync() == 22, "the standby had all");
         await deployment.StopAsync(old);
         await next.BecomesAsync("ready", HealthStatus.Healthy);
         Assert.Equal(22, await next.Lines.Query().Where(line => line.Version == 1).CountAsync());
@@ -94,7 +95,7 @@ public sealed class NewVersionTests(DeployServer server, ITestOutputHelper outpu
 
         Assert.Contains("is catching up", await back.RefusesAsync(), StringComparison.Ordinal);
         brake.Release();
-        Assert.Equal(40, await back.CountAsync());
+        Assert.Equal(40, await back.CountAsync(allowsStale: true));
     }
 
     [Fact]
@@ -122,7 +123,7 @@ public sealed class NewVersionTests(DeployServer server, ITestOutputHelper outpu
     }
 
     [Fact]
-    public async Task Read_model_that_was_complete_stays_readable_after_a_restart_while_it_is_parked()
+    public async Task Read_model_that_was_complete_serves_stale_reads_after_a_restart_while_it_is_parked()
     {
         using var folder = new TemporaryFolder();
         await using var deployment = new Deployment(book => book.UseEmbedded(folder.Path));
@@ -136,7 +137,7 @@ public sealed class NewVersionTests(DeployServer server, ITestOutputHelper outpu
 
         var third = await deployment.StartReadyAsync(s_old, Brake.Parking());
 
-        Assert.Equal(20, await third.Lines.Query().CountAsync());
+        Assert.Equal(20, await third.Lines.AllowStale().Query().CountAsync());
         var unknown = await Assert.ThrowsAsync<DaybookException>(async () => await third.Projections.EnsureCaughtUpAsync("other"));
         Assert.Equal(ErrorCode.UnknownType, unknown.Code);
     }

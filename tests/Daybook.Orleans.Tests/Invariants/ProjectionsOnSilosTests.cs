@@ -32,7 +32,7 @@ public sealed class ProjectionsOnSilosTests(ITestOutputHelper output) : ClusterT
             await book.SendAsync(new Fill($"p{i}", 1), CommandId.From("fill again", $"{i}"));
         Assert.Equal(parked.Position, (await ParkedAsync(cluster.Silos)).Position);
         await Wait.UntilAsync(
-            async () => (await totals.QueryAsync().ToArrayAsync()).Count(
+            async () => (await totals.AllowStale().QueryAsync().ToArrayAsync()).Count(
                 row => row.Value == new PurseTotal(int.Parse(row.Key[1..], null) + 1, 2)) == 20,
             "the other projection shows each change once");
     }

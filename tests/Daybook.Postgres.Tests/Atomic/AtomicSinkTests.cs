@@ -60,7 +60,7 @@ public sealed class AtomicSinkTests(SharedPostgres postgres) : IDisposable
         {
             var halted = await Assert.ThrowsAsync<DaybookException>(() => book.ShowsAsync(cursed));
             await book.ShowsAsync(before);
-            Assert.Equal((ErrorCode.PoisonEvent, new JarLevel(0, 2)), (halted.Code, await book.TotalAsync()));
+            Assert.Equal((ErrorCode.PoisonEvent, new JarLevel(0, 2)), (halted.Code, await book.StaleTotalAsync()));
             foreach (var status in book.Projections.Status)
                 book.Projections.Retry(JarLevels.Name, status.Partition);
             await book.BecomesAsync(ProjectionState.Parked);
@@ -78,22 +78,22 @@ public sealed class AtomicSinkTests(SharedPostgres postgres) : IDisposable
     }
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(DurableSinks)), Soak]
-    public async Task Turning_the_option_on_needs_a_new_version(string sink)
+    public async Task Change_to_the_order_by_command_needs_a_new_version(string sink)
     {
-        await PourOnceAsync<OrdinaryJarLevels>(sink);
+        await PourOnceAsync<UnorderedJarLevels>(sink);
 
         await ExpectRefusalAsync<JarLevels>(sink);
 
-        Assert.Equal(new JarLevel(0, 4), await PourOnceAsync<OrdinaryJarLevels>(sink));
+        Assert.Equal(new JarLevel(0, 4), await PourOnceAsync<UnorderedJarLevels>(sink));
         Assert.Equal(new JarLevel(0, 6), await PourOnceAsync<LaterJarLevels>(sink));
     }
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(DurableSinks)), Soak]
-    public async Task Turning_the_option_off_needs_a_new_version(string sink)
+    public async Task Change_to_the_order_by_partition_needs_a_new_version(string sink)
     {
         await PourOnceAsync<JarLevels>(sink);
 
-        await ExpectRefusalAsync<OrdinaryJarLevels>(sink);
+        await ExpectRefusalAsync<UnorderedJarLevels>(sink);
 
         Assert.Equal(new JarLevel(0, 4), await PourOnceAsync<JarLevels>(sink));
     }
@@ -152,8 +152,8 @@ public sealed class AtomicSinkTests(SharedPostgres postgres) : IDisposable
         where TProjection : JarLevels
     {
         var error = (await Assert.ThrowsAsync<DaybookException>(() => OpenAsync<TProjection>(sink))).Message;
-        Assert.Contains("atomic", error, StringComparison.OrdinalIgnoreCase);
-        Assert.Contains("Raise the version", error, StringComparison.Ordinal);
+        Assert.Contains("Its stored build runs", error, StringComparison.Ordinal);
+        Assert.Contains("raise the Version", error, StringComparison.Ordinal);
     }
 
     private async Task<Book> OpenAsync<TProjection>(string sink)

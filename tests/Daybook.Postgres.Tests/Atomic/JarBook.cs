@@ -31,6 +31,9 @@ internal static class JarBook
     public static async Task<JarLevel> TotalAsync(this Book book) =>
         Sum(await book.ReadModel<JarLevel>().QueryAsync().Select(row => row.Value).ToListAsync());
 
+    public static async Task<JarLevel> StaleTotalAsync(this Book book) =>
+        Sum(await book.ReadModel<JarLevel>().AllowStale().QueryAsync().Select(row => row.Value).ToListAsync());
+
     public static JarLevel Sum(IReadOnlyCollection<JarLevel> jars) => new(jars.Sum(jar => jar.Amount), jars.Sum(jar => jar.Changes));
 
     /// <summary>Pours from several clients. Each waits for its last position only, and finds a total of zero after every command.</summary>

@@ -28,7 +28,7 @@ public static class JarHandlers
 
 public sealed record JarLevel(int Amount, int Changes);
 
-[Projection(Name, Atomic = true)]
+[Projection(Name, Order = ProjectionOrder.ByCommand)]
 public class JarLevels : IDocumentProjection<JarLevel>
 {
     public const string Name = "jars";
@@ -47,7 +47,7 @@ public sealed class OrdinaryJarLevels : JarLevels;
 [Projection(Name, Order = ProjectionOrder.ByPartition)]
 public sealed class UnorderedJarLevels : JarLevels;
 
-[Projection(Name, Version = 2, Atomic = true)]
+[Projection(Name, Version = 2, Order = ProjectionOrder.ByCommand)]
 public sealed class LaterJarLevels : JarLevels;
 
 public sealed class JarRow
@@ -66,7 +66,7 @@ public sealed class Pantry(DbContextOptions<Pantry> options) : DbContext(options
     public DbSet<JarRow> Jars => Set<JarRow>();
 }
 
-[Projection(JarLevels.Name, Atomic = true)]
+[Projection(JarLevels.Name, Order = ProjectionOrder.ByCommand)]
 public sealed class JarEntities(DbContextOptions<Pantry> options) : EntityProjection<Pantry>(options)
 {
     protected override async ValueTask ApplyAsync(Pantry context, ProjectedEvent projected, CancellationToken cancellationToken)
@@ -76,7 +76,7 @@ public sealed class JarEntities(DbContextOptions<Pantry> options) : EntityProjec
     }
 }
 
-[Projection(JarLevels.Name, Atomic = true)]
+[Projection(JarLevels.Name, Order = ProjectionOrder.ByCommand)]
 public sealed class JarDocuments : MartenProjection
 {
     protected override void Configure(StoreOptions options) => options.Schema.For<JarRow>();

@@ -41,7 +41,7 @@ internal sealed class HeardDocuments(Outage outage) : IDocumentProjection<Heard>
 
 internal sealed record HeardRow([property: Key] string Id, long Count, DateTimeOffset First, DateOnly Last);
 
-[Projection("rows", Atomic = true)]
+[Projection("rows", Order = ProjectionOrder.ByCommand)]
 internal sealed class HeardRows : ITableProjection<HeardRow>
 {
     public IEnumerable<RowChange<HeardRow>> ChangesOf(ProjectedEvent projected) =>

@@ -38,7 +38,8 @@ internal sealed class KindsBook(IHost host, bool isInPostgres) : IAsyncDisposabl
     /// <summary>The different results of all methods that read the documents: a count of events, or an error code.</summary>
     internal async Task<string> ReadAsync()
     {
-        var model = host.Services.GetRequiredService<IReadModel<Heard>>();
+        var current = host.Services.GetRequiredService<IReadModel<Heard>>();
+        var model = AllowsStale ? current.AllowStale() : current;
         List<Func<Task<long?>>> reads =
         [
             async () => (await model.GetAsync("all"))?.Count,
@@ -55,6 +56,9 @@ internal sealed class KindsBook(IHost host, bool isInPostgres) : IAsyncDisposabl
             results.Add(await ResultOfAsync(read));
         return string.Join(' ', results);
     }
+
+    /// <summary>For a standby, which cannot ask the owner what it has acknowledged.</summary>
+    internal bool AllowsStale { get; set; }
 
     internal async Task<HealthReportEntry> HealthAsync() =>
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TalkBook.Limit)).Entries["daybook-progress"];

@@ -36,6 +36,7 @@ public sealed class LostReadModelTests(SharedPostgres postgres)
         await using var owner = await KindsBook.StartAsync(Store, isInPostgres: true, _outage);
         await owner.SpeakAsync();
         await using var standby = await KindsBook.StartAsync(Store, isInPostgres: true, _outage);
+        standby.AllowsStale = true;
         await ExpectAsync(1, () => Sql.QueryAsync(database, Counts), owner, standby);
 
         _outage.IsOn = true;

@@ -59,7 +59,8 @@ public sealed class MovedLeadTests(SharedPostgres postgres)
     {
         for (var i = 0; i < 8; i++)
             Assert.IsType<Outcome.Accepted>(await owner.SendAsync(new Knock(++_knocks), new(Guid.NewGuid())));
-        await Wait.UntilAsync(async () => await reader.ReadModel<Knocked>().QueryAsync().CountAsync() == _knocks, "the read model");
+        await Wait.UntilAsync(
+            async () => await reader.ReadModel<Knocked>().AllowStale().QueryAsync().CountAsync() == _knocks, "the read model");
     }
 
     private static DaybookBuilder Builder<TKnocks>(string database)

@@ -7,7 +7,7 @@ namespace Daybook.Postgres.Tests.History;
 
 public sealed record HeardAtomically(int Count);
 
-[Projection("atomic", Atomic = true)]
+[Projection("atomic", Order = ProjectionOrder.ByCommand)]
 public sealed class AtomicHearing : IDocumentProjection<HeardAtomically>
 {
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Said ? ["all"] : [];

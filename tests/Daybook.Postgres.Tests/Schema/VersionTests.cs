@@ -49,7 +49,7 @@ public sealed class VersionTests(SharedPostgres postgres)
     [Theory]
     [InlineData("raw: events a, b", "raw: events ", "a, b")]
     [InlineData("raw: events ; Row { Id: Int32 }", "raw: events ; Row { Id: Int32 }", "")]
-    [InlineData("table: atomic; events a; table (id text)", "table: atomic; events ; table (id text)", "a")]
+    [InlineData("table: atomic; events a; table (id text)", "table: events ; table (id text)", "a")]
     [InlineData("table: events table (id text)", "table: events table (id text)", "")]
     public void Only_the_event_types_of_a_shape_are_inferred(string code, string declared, string events) =>
         Assert.Equal((declared, events), ProjectionShape.Split(code));

@@ -39,7 +39,7 @@ public sealed class ByTenant : ITableProjection<TenantRow>
             : [];
 }
 
-[Projection("by_city", Atomic = true)]
+[Projection("by_city", Order = ProjectionOrder.ByCommand)]
 public sealed class ByCity : ITableProjection<CityRow>
 {
     public IEnumerable<RowChange<CityRow>> ChangesOf(ProjectedEvent projected) =>

@@ -5,7 +5,11 @@ namespace Daybook.Releases.Atomic;
 
 public sealed record Fund(decimal Amount, int Movements);
 
+#if BEFORE_0_7_0
 [Projection(Name, Version = 1, Atomic = true)]
+#else
+[Projection(Name, Version = 1)]
+#endif
 public sealed class Funds : IDocumentProjection<Fund>
 {
     public const string Name = "funds";

@@ -41,7 +41,7 @@ public sealed class OrderRuleTests : IDisposable
         await book.SendAsync<object>(failsInParticipant ? new RingBoth(1, 2, -2) : new Ring(2, -1), new(Guid.NewGuid()));
         await SendAsync(book);
         await Wait.UntilAsync(() => book.Projections.Status.All(status => status.State == ProjectionState.Parked), "all are parked");
-        Assert.Equal(before, await book.ReadModel<Chain>().GetAsync(Chain.Key));
+        Assert.Equal(before, await book.ReadModel<Chain>().AllowStale().GetAsync(Chain.Key));
 
         Skip(book);
 

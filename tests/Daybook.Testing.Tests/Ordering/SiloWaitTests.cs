@@ -1,13 +1,14 @@
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Testing.Clusters;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Testing.Tests.Ordering;
 
 /// <summary>Waits and operators' calls on three simulated silos, of which one runs the build.</summary>
 public sealed class SiloWaitTests
 {
-    private const int Commands = 36, KindAt = 17;
+    private const int Commands = 36, KindAt = 17, TicketBytes = 16;
 
     private static readonly CommandOptions s_waits = new() { WaitFor = ["chain"] };
 
@@ -33,7 +34,7 @@ public sealed class SiloWaitTests
                 var number = (client * Rounds) + round;
                 var outcome = await silo.SendAsync(new RingBoth(100 + client, 200 + client, number), cluster.NewId(), s_waits);
                 Assert.Null(Assert.IsType<Outcome.Accepted>(outcome).Behind);
-                Assert.Equal(2, (await silo.ReadModel<Chain>().GetAsync($"{number}"))?.Count);
+                Assert.Equal(2, (await silo.ReadModel<Chain>().AllowStale().GetAsync($"{number}"))?.Count);
             }
         }));
 
@@ -61,16 +62,17 @@ public sealed class SiloWaitTests
 
     private async Task FindLeadAsync(SimulatedCluster cluster, Book gateway)
     {
-        var client = new ProjectionWaits(gateway.Client.Partitions, models: null, gateway.Engine.Router.Scheduler, cluster.Time);
+        var client = new WaitedReplies(
+            gateway.Client.Partitions, ReplySetup.None, gateway.Engine.Router.Scheduler, cluster.Time, () => NullLogger.Instance);
         for (var i = 1; i <= 5; i++)
         {
             var accepted = Assert.IsType<Outcome.Accepted>(await gateway.SendAsync(new RingBoth(i, i + 1, i), cluster.NewId()));
             _requests = 0;
 
-            await client.ForCommandAsync("chain", accepted, sinceRound: null, default);
+            await client.ReachAsync("chain", BuildTarget.Command(accepted.Position), default);
 
             Assert.Equal(i == 1 ? 2 : 1, _requests);
-            Assert.Equal(2 * i, (await gateway.ReadModel<Chain>().GetAsync(Chain.Key))!.Count);
+            Assert.Equal(2 * i, (await gateway.ReadModel<Chain>().AllowStale().GetAsync(Chain.Key))!.Count);
         }
     }
 
@@ -85,9 +87,6 @@ public sealed class SiloWaitTests
 
         Assert.InRange(_polls, 2 * 9, 2 * 11);
     });
-
-    [Fact]
-    public void So_does_a_reply_that_waits_for_an_atomic_projection() => Assert.Equal(Commands / 3 * 2, CountRequests<Atomic>());
 
     [Fact]
     public void Reply_waits_on_each_partition_for_a_build_by_record() => Assert.True(CountRequests<ByRecord>() > Commands);
@@ -153,7 +152,7 @@ public sealed class SiloWaitTests
             caller.Projections.Skip("chain", silos.SelectMany(Owned).Single(status => status.ParkedAt is not null).ParkedAt!.Position);
             await caller.Projections.WaitForAsync("chain", later);
 
-            Assert.Equal(2 * (bell + 1), (await caller.ReadModel<Chain>().GetAsync(Chain.Key))!.Count);
+            Assert.Equal(2 * (bell + 1), (await caller.ReadModel<Chain>().AllowStale().GetAsync(Chain.Key))!.Count);
             while (silos.SelectMany(Owned).Any(status => status.State != ProjectionState.Running))
                 await Task.Delay(TimeSpan.FromSeconds(1), cluster.Time);
         }
@@ -169,7 +168,7 @@ public sealed class SiloWaitTests
     {
         Run<TChain>(lead, async (cluster, silos) =>
         {
-            var model = OwnerOf(silos, lead).ReadModel<Chain>();
+            var model = OwnerOf(silos, lead).ReadModel<Chain>().AllowStale();
             _requests = 0;
             for (var i = 1; i <= Commands; i++)
             {
@@ -205,8 +204,12 @@ public sealed class SiloWaitTests
         }, settings);
     }
 
-    private static RpcKind? KindOf(Letter letter) =>
-        letter is { Kind: LetterKind.Request, Bytes: [RpcFrame.Format, ..] and { Length: > KindAt } bytes } ? (RpcKind)bytes[KindAt] : null;
+    private static RpcKind? KindOf(Letter letter) => letter switch
+    {
+        { Kind: LetterKind.Request, Bytes: [RpcFrame.Format, ..] and { Length: > KindAt } bytes } => (RpcKind)bytes[KindAt],
+        { Kind: LetterKind.Request, Bytes: [RpcFrame.TicketFormat, ..] bytes } => (RpcKind)bytes[KindAt + TicketBytes],
+        _ => null,
+    };
 
     private static bool IsForWait(Letter letter)
     {
@@ -216,13 +219,10 @@ public sealed class SiloWaitTests
         return found switch
         {
             RpcKind.OrderedBuild => OrderedBuildRpc.Read(ref decoder).Waits,
-            var kind => kind is RpcKind.SharedWait or RpcKind.Transaction or RpcKind.Resolution or RpcKind.Projected or RpcKind.Atomic
+            var kind => kind is RpcKind.Reach or RpcKind.Transaction or RpcKind.Resolution or RpcKind.Projected or RpcKind.Atomic
                 or RpcKind.Range,
         };
     }
-
-    [Projection("chain", Atomic = true)]
-    private sealed class Atomic : ChainProjection;
 
     [Projection("chain", Order = ProjectionOrder.ByRecord)]
     private sealed class ByRecord : ChainProjection;

@@ -53,8 +53,9 @@ public sealed class SimulatedOrderTests
         IsSpread = true, TamperWithFrame = frame => (LetterFrame.Read(frame) with { Clock = default }).ToBytes(),
     });
 
+    /// <summary>With some seeds, such as 6, this bug instead makes a standby's reader ask for the same bound without end.</summary>
     [Fact]
-    public void Check_finds_a_successor_that_starts_below_the_ceiling() => ExpectWrongOrder(new()
+    public void Check_finds_a_successor_that_starts_below_the_ceiling() => ExpectWrongOrder(firstSeed: 24, settings: new()
     {
         IsOrdered = false, FaultEvery = TimeSpan.FromSeconds(1), Limit = TimeSpan.FromMinutes(1),
         Tamper = (key, value) => Enumerable.Range(0, 4).Any(partition => key == BookKeys.Manifest(new PartitionId(partition)))
@@ -89,13 +90,13 @@ public sealed class SimulatedOrderTests
         Assert.InRange(lags.Skip(1).Max(), TimeSpan.Zero, TimeSpan.FromMilliseconds(300));
     }
 
-    private static void ExpectWrongOrder(ClusterSettings settings) =>
-        Assert.NotNull(Failures(400, settings).FirstOrDefault(failure => failure.Contains("order: ", StringComparison.Ordinal)));
+    private static void ExpectWrongOrder(ClusterSettings settings, int firstSeed = 0) =>
+        Assert.Contains(Failures(400, settings, firstSeed), failure => failure.Contains("order: ", StringComparison.Ordinal));
 
-    private static IEnumerable<string> Failures(int seeds, ClusterSettings settings)
+    private static IEnumerable<string> Failures(int seeds, ClusterSettings settings, int firstSeed = 0)
     {
         var book = OrderCheck.NewBook();
-        return Enumerable.Range(0, seeds)
+        return Enumerable.Range(firstSeed, seeds)
             .Select(seed => SimulatedCluster.TryRun(seed, book, on => new OrderCheck(on, settings.IsSpread).RunAsync(), settings, out _))
             .OfType<ClusterFailure>().Select(failure => failure.ToException().Message);
     }

@@ -137,7 +137,7 @@ public sealed class SeparatedFolderTests : IDisposable
 
     public sealed record Total(int Amount);
 
-    [Projection("totals", Atomic = true)]
+    [Projection("totals", Order = ProjectionOrder.ByCommand)]
     public sealed class Totals : IDocumentProjection<Total>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => ["all"];

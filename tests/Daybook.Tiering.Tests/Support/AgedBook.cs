@@ -68,7 +68,8 @@ internal sealed class AgedBook
     private async Task WriteAsync(JournalIdentity journal, int run)
     {
         var (epoch, first, previous) = (new Epoch(run + 1), new JournalOffset(run), new LedgerId(run - 1));
-        await using var writer = await Ledgers.CreateAsync(journal.Link(epoch, first, run == 0 ? null : previous).ToBytes());
+        var link = journal.Link(epoch, first, run == 0 ? null : previous);
+        await using var writer = await Ledgers.CreateAtAsync(new LedgerId(run), link.ToBytes());
         using var entry = new EntryBuilder(new LedgerId(run), 0, first, new RecordEncoder(256));
         entry.Begin(RecordKind.Events);
         var header = new CommandHeader(new CommandId(Guid.NewGuid()), DateTimeOffset.UnixEpoch.UtcTicks, new CommandOptions(), 0);

@@ -32,27 +32,23 @@ internal sealed class TimedSink(SharedDocuments documents, SiloProcess process, 
     private sealed class TimedWriter(
         IProjectionWriter writer, IHashedDocuments? hashed, Func<ProjectedEvent, bool> ignores, SharedDocuments documents,
         SiloProcess process, ReadModelLags lags)
-        : IAtomicWriter, IOrderedWriter, IGroupedWriter, IBulkClaims
+        : IAtomicWriter, IGroupedWriter, IBulkClaims
     {
         public ProjectionId Projection => writer.Projection;
 
-        public bool IsAtomic => false;
-
-        public bool IsShared => true;
-
         public bool Ignores(ProjectedEvent projected) => ignores(projected);
 
-        public async ValueTask<bool> ChooseOrderAsync(
-            PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken)
+        public async ValueTask<string?> ChooseOrderAsync(
+            PartitionId partition, Epoch epoch, string? start, CancellationToken cancellationToken)
         {
             await RoundTripAsync(s_transactionCpu);
-            return await ((IOrderedWriter)writer).ChooseOrderAsync(partition, epoch, wantsOrder, cancellationToken);
+            return await ((IAtomicWriter)writer).ChooseOrderAsync(partition, epoch, start, cancellationToken);
         }
 
         public async ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken)
         {
             await RoundTripAsync(s_transactionCpu);
-            return await ((IOrderedWriter)writer).ReadCurrentPositionAsync(cancellationToken);
+            return await ((IAtomicWriter)writer).ReadCurrentPositionAsync(cancellationToken);
         }
 
         public async ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default)

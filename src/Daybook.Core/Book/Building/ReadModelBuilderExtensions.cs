@@ -17,24 +17,24 @@ public static class ReadModelBuilderExtensions
     /// <param name="builder">The book.</param>
     /// <param name="repliesWait">See <see cref="ProjectionAttribute.RepliesWait"/>.</param>
     /// <param name="indexes">Declares its indexes, as <see cref="IIndexedProjection{TDocument}.DeclareIndexes"/> does.</param>
-    /// <param name="atomic">See <see cref="ProjectionAttribute.Atomic"/>. The read model of a state that tags name is always atomic.
-    /// </param>
+    /// <param name="order">With <see cref="ProjectionOrder.ByCommand"/>, queries see whole transactions. By default it runs by partition,
+    /// unless tags name the state. Changing it rebuilds the read model.</param>
     /// <param name="name">The projection's name. Default: the aggregate's category, with underscores for hyphens.</param>
     /// <param name="revision">Change it to rebuild the read model although the code is the same.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is not allowed, or the state was added twice.
     /// When the book is opened: the state holds personal data, or cannot be kept as a document; the message has the remedy.</exception>
     /// <example>
     /// <code>
-    /// builder.AddReadModel&lt;Seat&gt;(repliesWait: true, indexes: index =&gt; index.By(seat =&gt; seat.Price));
+    /// builder.AddReadModel&lt;Seat&gt;(indexes: index =&gt; index.By(seat =&gt; seat.Price));
     /// </code>
     /// </example>
     public static DaybookBuilder AddReadModel<TState>(
-        this DaybookBuilder builder, bool repliesWait = false, Action<DocumentIndexes<TState>>? indexes = null, bool atomic = false,
-        string? name = null, int revision = 0)
+        this DaybookBuilder builder, bool repliesWait = false, Action<DocumentIndexes<TState>>? indexes = null,
+        ProjectionOrder order = ProjectionOrder.Automatic, string? name = null, int revision = 0)
         where TState : class
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.Projections.AddStates(StateReadModel.Of(typeof(TState), name, atomic, revision), repliesWait, indexes);
+        builder.Projections.AddStates(StateReadModel.Of(typeof(TState), name, order, revision), repliesWait, indexes);
         return builder;
     }
 }

@@ -97,7 +97,10 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         CurrentModel models, Guid book, IPartitionNetwork network, BookClosing closing, DaybookOptions options, Scheduler scheduler,
         TimeProvider time, string? observedAs, ReplySetup? waits = null)
     {
-        var partitions = new RemotePartitions(models, () => book, options, network.AskAsync, closing, scheduler, time);
+        var partitions = new RemotePartitions(models, () => book, options, network.AskAsync, closing, scheduler, time)
+        {
+            Level = () => network.Level,
+        };
         closing.Token.Register(network.Close);
         if (models.Now.Shapes is { Guards.IsFollowing: false } shapes)
             shapes.Guards.Follow(shapes, token => EventShapesRpc.SendAsync(partitions, token), time, since: DateTimeOffset.MinValue);
@@ -221,7 +224,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     }
 
     public ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken) =>
-        Replies.Projections.PositionsOfAsync(accepted, cancellationToken);
+        Replies.Index.PositionsOfAsync((accepted ?? throw new ArgumentNullException(nameof(accepted))).Position, cancellationToken);
 
     public async ValueTask<Aggregate<TState>> ReadAsync<TState>(
         object key, StreamVersion? at, CancellationToken cancellationToken, TenantScope scope = default)

@@ -67,7 +67,7 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
         if (targets.Length > maxStreams)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The read names {targets.Length} aggregates; at most {maxStreams} are allowed (option " +
-                $"{nameof(DaybookOptions.MaxStreamsPerTransaction)}). For a report over many aggregates, use an atomic projection.");
+                $"{nameof(DaybookOptions.MaxStreamsPerTransaction)}). For a report over many aggregates, use a projection.");
         var found = await read(targets).ConfigureAwait(false);
         return places is null ? found : Array.ConvertAll(places, place => found[place]);
     }

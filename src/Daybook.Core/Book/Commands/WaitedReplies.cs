@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Diagnostics;
@@ -18,6 +19,9 @@ internal sealed record ReplySetup(ReadModels? Models, Func<string[]> Defaults, T
 
     /// <summary>False for a name that is certainly wrong. A client does not know all projections of its silos.</summary>
     public Func<string, bool> MayExist { get; init; } = static _ => true;
+
+    /// <summary>Null in a client.</summary>
+    public BookClosing? Closing { get; init; }
 }
 
 /// <summary>
@@ -27,12 +31,31 @@ internal sealed record ReplySetup(ReadModels? Models, Func<string[]> Defaults, T
 internal sealed partial class WaitedReplies(
     IPartitionClient partitions, ReplySetup setup, Scheduler scheduler, TimeProvider time, Func<ILogger> logger)
 {
+    private const int MostLinks = 1024;
+
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(500));
 
     private readonly TimeProvider _time = scheduler.RunningClock(time);
     private readonly ConditionLog<string> _behind = new(time);
+    private readonly ConcurrentDictionary<string, BuildLink> _links = new();
 
-    public ProjectionWaits Projections { get; } = new(partitions, setup.Models, scheduler, time);
+    public ReadIndex Index { get; } = new(partitions, scheduler);
+
+    /// <summary>Waits for a consumer, in whichever process it runs. This one need not know it.</summary>
+    public async Task ReachAsync(string consumer, BuildTarget target, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (setup.Models is { } models && await models.GateOfAsync(consumer, cancellationToken).ConfigureAwait(false) is { } gate)
+                await gate.Current.ReachAsync(target, cancellationToken).ConfigureAwait(false);
+            else
+                await LinkTo(consumer).ReachAsync(target, lead: null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NotOwner && setup.Closing is { HasBegun: true })
+        {
+            throw BookClosing.Error("The wait was aborted: the book was closed.", e);
+        }
+    }
 
     /// <summary>What a command of the calling code waits for; null for nothing. Background work waits only if it asks to.</summary>
     public IReadOnlyList<string>? NamesFor(CommandOptions? options) =>
@@ -99,7 +122,8 @@ internal sealed partial class WaitedReplies(
         {
             try
             {
-                await Projections.ForCommandAsync(projection, accepted, sinceRound, limit).WaitAsync(limit).ConfigureAwait(false);
+                await ReachAsync(projection, BuildTarget.Command(accepted.Position, sinceRound), limit).WaitAsync(limit)
+                    .ConfigureAwait(false);
                 return null;
             }
             catch (DaybookException e) when (e.IsTransient)
@@ -114,6 +138,16 @@ internal sealed partial class WaitedReplies(
             }
         }
         return transient ?? $"It did not show a command within {nameof(ProjectionOptions.ReplyTimeout)} ({setup.Timeout}).";
+    }
+
+    /// <summary>The names come from callers, so only a limited number of links is kept.</summary>
+    private BuildLink LinkTo(string consumer)
+    {
+        if (_links.TryGetValue(consumer, out var known))
+            return known;
+        var site = ReadModelSite.None with { Index = () => Index, WaitAtOwner = partitions.ProjectedAsync };
+        var link = new BuildLink(new(consumer, BuildCall.Current), site, scheduler, time);
+        return _links.Count < MostLinks ? _links.GetOrAdd(consumer, link) : link;
     }
 
     private void Report(string projection, string? failure)

@@ -35,6 +35,8 @@ internal sealed class BookNode(
 
     public required Opening<StoredBook> Storage { private get; init; }
 
+    public required CurrentLevel Level { get; init; }
+
     public required ServingWatch Serving { get; init; }
 
     /// <inheritdoc cref="BuildLeads.Of"/>

@@ -167,7 +167,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <param name="describe">Asks the cluster which book it has. Gets the id to prefer if the silos disagree.</param>
     public void RegisterClient(
         IServiceCollection services, Func<IServiceProvider, ClusterNetwork> network,
-        Func<IServiceProvider, Guid?, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe)
+        Func<IServiceProvider, Guid?, Task<DescribedBook>> describe)
     {
         builder.Register(model => model.IsClient = true);
         Register(services, null, (provider, time, logging) =>

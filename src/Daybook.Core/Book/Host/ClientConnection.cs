@@ -1,9 +1,13 @@
+using Daybook.Coordination;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
+
+/// <summary>What the silos tell a client about their book.</summary>
+internal readonly record struct DescribedBook(Guid Book, int Partitions, PlacementRule Placement, Version Level);
 
 /// <summary>
 /// Binds a client to the first book that the silos describe, and keeps checking that they still serve it. A description alone does not
@@ -16,7 +20,7 @@ namespace Daybook;
 /// <param name="time">The clock.</param>
 /// <param name="logger">Gets the start and end of each problem.</param>
 internal sealed partial class ClientConnection(
-    ClusterNetwork network, Func<Guid?, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe, TimeSpan timeout,
+    ClusterNetwork network, Func<Guid?, Task<DescribedBook>> describe, TimeSpan timeout,
     Scheduler scheduler, TimeProvider time, ILogger logger)
     : IPartitionNetwork
 {
@@ -29,6 +33,8 @@ internal sealed partial class ClientConnection(
     private readonly ConditionLog _outage = new(time);
     private readonly ClientReach _reach = new(network, time);
     private volatile State _state = new() { Problem = "the host has not started yet" };
+
+    public Version Level { get; private set; } = BookLevels.V06;
 
     /// <summary>Why the client must restart; null unless the silos have another book.</summary>
     public string? Replaced => _state.Replaced;
@@ -102,7 +108,8 @@ internal sealed partial class ClientConnection(
     {
         try
         {
-            var (book, partitions, placement) = await describe(last.Book).WaitAsync(stopping).ConfigureAwait(false);
+            var (book, partitions, placement, level) = await describe(last.Book).WaitAsync(stopping).ConfigureAwait(false);
+            Level = level > Level ? level : Level;
             if (last.Book is null)
                 connect(book, partitions, placement);
             else if (book != last.Book)

@@ -1,3 +1,5 @@
+using Daybook.Coordination;
+
 namespace Daybook;
 
 /// <summary>What a book needs from a cluster: sending bytes to the owners of partitions. They arrive at a <see cref="BookNode"/>.</summary>
@@ -8,6 +10,9 @@ internal interface IPartitionNetwork
 
     /// <summary>Whether that process has responded recently.</summary>
     bool ReachesOwner => false;
+
+    /// <summary>The level of the book, for a client, which cannot read it.</summary>
+    Version Level => BookLevels.Newest;
 
     /// <summary>Whether this process has joined the cluster and not begun to leave it.</summary>
     bool IsMember => true;

@@ -97,10 +97,6 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         return found;
     }
 
-    /// <summary>Whether the owner of a partition runs a projection. One owner runs an atomic projection for all partitions.</summary>
-    public static bool RunsOn(Book book, ProjectionId projection, PartitionId partition) =>
-        partition == OrderedSource.First || !book.Running.IsAtomic(projection.Name);
-
     /// <summary>Stuck jobs that are not critical, what the checks of keys and unique values have found, and the read models that are
     /// being built next to another release. The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe()

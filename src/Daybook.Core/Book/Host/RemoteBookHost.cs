@@ -12,7 +12,7 @@ namespace Daybook;
 /// </summary>
 internal sealed class RemoteBookHost(
     DaybookBuilder builder, IServiceProvider services, ClusterNetwork network,
-    Func<Guid?, Task<(Guid Book, int Partitions, PlacementRule Placement)>> describe, TimeProvider time, ILoggerFactory logging)
+    Func<Guid?, Task<DescribedBook>> describe, TimeProvider time, ILoggerFactory logging)
     : BookHost
 {
     private readonly BookModel _model = builder.BuildModel();
@@ -91,6 +91,8 @@ internal sealed class RemoteBookHost(
             {
                 WaitAtOwner = (projection, position, token) => Client?.Partitions.ProjectedAsync(projection, position, token) ?? default,
                 ConfirmBook = Connection.ConfirmAsync,
+                Index = () => Client!.Replies.Index,
+                RequestTimeout = builder.Setup.Options.RequestTimeout,
             };
             _readModels = builder.ReadModels(services, site, _closing, time, logging);
             _readModels.Opening.Start();

@@ -23,7 +23,8 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
     public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
     {
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        await client.Replies.Projections.ForPositionAsync(Stored(projection, client), position, cancellationToken).ConfigureAwait(false);
+        RequestCheck.Position(position, client.Partitions.Map.Count);
+        await client.Replies.ReachAsync(Stored(projection, client), BuildTarget.Record(position), cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask WaitForAsync(string projection, Outcome outcome, CancellationToken cancellationToken = default)
@@ -38,7 +39,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
             return;
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
         RequestCheck.Position(accepted.Position, client.Partitions.Map.Count);
-        await client.Replies.Projections.ForCommandAsync(Stored(projection, client), accepted, sinceRound: null, cancellationToken)
+        await client.Replies.ReachAsync(Stored(projection, client), BuildTarget.Command(accepted.Position), cancellationToken)
             .ConfigureAwait(false);
     }
 

@@ -18,7 +18,7 @@ internal sealed class BookEngine
     private readonly BookClosing _closing = new();
     private readonly BookAgreement _agreement;
     private readonly MessageCodec _codec;
-    private readonly OrderedSource _atomic;
+    private readonly OrderedSource _journals;
     private readonly ProjectionLeads _leads;
 
     /// <param name="plan">What the book is started with.</param>
@@ -42,9 +42,9 @@ internal sealed class BookEngine
             Recovery = plan.Features.Services.Find<ICutRecovery>,
         });
         var readModels = Parts.Own(new ReadModels(ReadModelsOfBook(), _readiness, _closing, time, plan.Logging));
-        _atomic = new OrderedSource(options.Partitions);
+        _journals = new OrderedSource(options.Partitions);
         Projections = Parts.Own(
-            new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
+            new BookProjections(new ProjectionSet(readModels, Progress, _journals), Progress, options.Partitions, _closing));
         Services = NewServices(new HeadMemory(Plan.PartitionMemory.Now.Shares, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
         Router = Parts.Own(new PartitionRouter(Services,
@@ -60,18 +60,23 @@ internal sealed class BookEngine
                 new SubscriptionHistory(plan.Logger, time)))
         {
             Models = plan.Models,
+            Builds = new BuildRequests(Projections, _closing),
             DeadLetters = DeadLetters, Parked = DeadLetters.Parked, Pause = new RequestPause(scheduler),
             LastRemovalAsync = Feeds.LastRemovalAsync, Features = Services.Features, RunningClock = scheduler.RunningClock(time),
         };
         var remote = Network is null ? null
-            : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
+            : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time) { Level = () => Level.Value };
         _closing.Token.Register(() => Network?.Close());
         Ids.Connect(Router, remote, Services);
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs,
-            new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout) { MayExist = Projections.MayHave });
+            new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout)
+            {
+                MayExist = Projections.MayHave,
+                Closing = Router.Closing,
+            });
         Projections.Owners = partitions;
-        _atomic.Connect(AtomicReaders(), partitions, Router);
+        _journals.Connect(OrderedReaders(), partitions, Router);
         Node = NewNode(remote);
         Deploys = NewDeploys(readModels);
         plan.Jobs.IncludeJobsOf(Network);
@@ -119,6 +124,9 @@ internal sealed class BookEngine
     private ReadModelSite Site => new(() => Plan.Options.Partitions, Plan.IsSpread)
     {
         Leads = _leads,
+        Index = () => Client!.Replies.Index,
+        Book = () => Storage.Value?.Id,
+        RequestTimeout = Plan.Options.RequestTimeout,
         KeepsOrder = (projection, token) => Plan.KeptOrders.HasAsync(projection, Storage.TriedAsync, token),
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
         WaitAtOwner = (projection, position, token) => Client!.Partitions.ProjectedAsync(projection, position, token),
@@ -131,7 +139,7 @@ internal sealed class BookEngine
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
         new(new ReadModels(added with { Site = Site, Jobs = Plan.Jobs, Memory = Plan.Account }, new BookReadiness(Plan.Scheduler),
-            _closing, Plan.Time, Plan.Logging), Progress, _atomic);
+            _closing, Plan.Time, Plan.Logging), Progress, _journals);
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>
@@ -208,9 +216,9 @@ internal sealed class BookEngine
             ? source
             : Projections.ReplayTargetOf(name));
 
-    /// <summary>Atomic projections may start before all partitions have an owner, and must retry even if a test has stopped the book's
+    /// <summary>Ordered builds may start before all partitions have an owner, and must retry even if a test has stopped the book's
     /// clock. Only a simulation has its own scheduler.</summary>
-    private TransactionReaders AtomicReaders() => ReferenceEquals(Plan.Scheduler, Scheduler.ThreadPool)
+    private TransactionReaders OrderedReaders() => ReferenceEquals(Plan.Scheduler, Scheduler.ThreadPool)
         ? Client.Transactions with { Retries = new Retries(Plan.Options.RequestTimeout, Plan.Scheduler, TimeProvider.System) }
         : Client.Transactions;
 
@@ -244,6 +252,7 @@ internal sealed class BookEngine
             Ownership = Services.Ownership,
             CoordinatorAsync = CoordinatorAsync,
             Storage = Storage,
+            Level = Level,
             Serving = new ServingWatch(this, Network is null ? null : _agreement),
             Leads = () => BuildLeads.Of(Projections),
         };

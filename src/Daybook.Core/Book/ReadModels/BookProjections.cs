@@ -14,7 +14,7 @@ namespace Daybook;
 /// <param name="partitions">How many partitions the book has.</param>
 /// <param name="closing">Ends all waits.</param>
 internal sealed class BookProjections(ProjectionSet own, BookProgress progress, int partitions, BookClosing closing)
-    : IProjections, IRunningBuilds, IAsyncDisposable
+    : IProjections, IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private ImmutableArray<ProjectionSet> _sets = [own];
@@ -35,7 +35,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <inheritdoc cref="DeadLetters"/>
     public RunningRegistry Registry { get; set; } = null!;
 
-    /// <summary>Reaches the process that runs the atomic projections. Set before the book starts.</summary>
+    /// <summary>Reaches the owners of the partitions. Set before the book starts.</summary>
     public IPartitionClient Owners { get; set; } = null!;
 
     /// <summary>Why some read models cannot be read; null when all can.</summary>
@@ -69,66 +69,13 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             : async token =>
             {
                 var host = await SetOf(projection).OpenedAsync(position.Partition, token).ConfigureAwait(false);
-                if (host.Atomic.Contains(projection))
-                    await SendAsync(RunnerCommand.Wait, projection, position, token).ConfigureAwait(false);
-                else
-                    await host.WaitForAsync(projection, position, token).ConfigureAwait(false);
+                await host.WaitForAsync(projection, position, token).ConfigureAwait(false);
             },
             cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default) =>
         SetOf(projection).Models.EnsureCaughtUpAsync(projection, cancellationToken);
-
-    public bool IsAtomic(string projection) => SetOf(projection).Host?.Atomic.Contains(projection) == true;
-
-    public PartitionId LeadOf(string projection) => Models.Plan.Site.Leads?.Find(projection)?.Partition ?? OrderedSource.First;
-
-    public async ValueTask SendAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken) =>
-        await Owners.QueryAsync(new AtomicRpc(OrderedSource.First, command, projection, position), cancellationToken).ConfigureAwait(false);
-
-    public ValueTask CarryOutAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken) =>
-        closing.EndsAsync(
-            async token =>
-            {
-                var host = await SetOf(projection).OpenedAsync(OrderedSource.First, token).ConfigureAwait(false);
-                if (command == RunnerCommand.Wait)
-                    await host.WaitForAsync(projection, position, token).ConfigureAwait(false);
-                else if (command == RunnerCommand.Settle)
-                    await host.SettleAsync(projection, position, token).ConfigureAwait(false);
-                else if (command == RunnerCommand.Accept)
-                    await host.AcceptIncompleteAsync(projection, position.Partition, token).ConfigureAwait(false);
-                else if (command == RunnerCommand.AcceptOrder)
-                    await AcceptOrderAtLeadAsync(host, projection, position.Partition, token).ConfigureAwait(false);
-                else if (command == RunnerCommand.Skip)
-                    host.Skip(projection, position);
-                else
-                    host.Retry(projection, position.Partition);
-            },
-            cancellationToken);
-
-    public async ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken) =>
-        SetOf(call.Projection.Name).Host is { } host
-            ? await closing.EndsAsync(host.CarryOutAsync, call, cancellationToken).ConfigureAwait(false)
-            : null;
-
-    public ValueTask<bool[]> WaitForAnyAsync(
-        ProjectionId projection, IReadOnlyList<Position> outcomes, CancellationToken cancellationToken) =>
-        SetOf(projection.Name).Host is { } host
-            ? closing.EndsAsync((all, token) => host.WaitForAnyAsync(projection, all, token), outcomes, cancellationToken)
-            : new([]);
-
-    public ValueTask<SequenceNumber> FinishedAsync(
-        PartitionId partition, TurnCall call, SequenceBound bound, CancellationToken cancellationToken) =>
-        TurnsOf(call.Effect, partition).FinishedAsync(call, bound, cancellationToken);
-
-    public ValueTask<int?> DeliverAsync(PartitionId partition, BranchCall call, CancellationToken cancellationToken) =>
-        (TurnsOf(call.Reaction, partition).Requests ?? throw EffectTurns.NotRunning(call.Reaction, partition))
-            .AnswerAsync(call, cancellationToken);
-
-    private EffectTurns TurnsOf(string effect, PartitionId partition) =>
-        (SetOf(effect).Host?.CurrentOf(effect) as SideEffect)?.Turns.GetValueOrDefault(partition)
-            ?? throw EffectTurns.NotRunning(effect, partition);
 
     public void Retry(string projection, PartitionId partition)
     {
@@ -162,18 +109,15 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     {
         cancellationToken.ThrowIfCancellationRequested();
         RequestCheck.Partition(partition, partitions);
-        var host = SetOf(projection).Models.Opened().Host;
-        if (host.Atomic.Contains(projection))
-            await SendAsync(RunnerCommand.Accept, projection, new Position(partition, default), cancellationToken).ConfigureAwait(false);
-        else
-            await host.AcceptIncompleteAsync(projection, partition, cancellationToken).ConfigureAwait(false);
+        await SetOf(projection).Models.Opened().Host.AcceptIncompleteAsync(projection, partition, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask AcceptOrderAsync(string projection, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(projection);
         cancellationToken.ThrowIfCancellationRequested();
-        await SendAsync(RunnerCommand.AcceptOrder, projection, default, cancellationToken).ConfigureAwait(false);
+        await Owners.QueryAsync(new AtomicRpc(default, RunnerCommand.AcceptOrder, projection, default), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>
@@ -217,9 +161,8 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     public Task AttachedAsync() => own.AttachedAsync();
 
     /// <inheritdoc cref="ProjectionHost.SettleAsync"/>
-    public ValueTask SettleAsync(string projection, Position last, CancellationToken cancellationToken) => IsAtomic(projection)
-        ? SendAsync(RunnerCommand.Settle, projection, last, cancellationToken)
-        : SetOf(projection).Models.Opened().Host.SettleAsync(projection, last, cancellationToken);
+    public ValueTask SettleAsync(string projection, Position last, CancellationToken cancellationToken) =>
+        SetOf(projection).Models.Opened().Host.SettleAsync(projection, last.Partition, last, cancellationToken);
 
     /// <summary>Runs further projections from now on.</summary>
     /// <param name="set">The projections.</param>
@@ -251,17 +194,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             await RemoveAsync(added).ConfigureAwait(false);
     }
 
-    /// <summary>Callers address the first partition, whose owner passes the request on to the lead.</summary>
-    private async ValueTask AcceptOrderAtLeadAsync(ProjectionHost host, string projection, PartitionId addressed, CancellationToken token)
-    {
-        var lead = host.LeadOf(projection);
-        if (addressed != OrderedSource.First || lead == addressed)
-            await host.AcceptOrderAsync(projection, token).ConfigureAwait(false);
-        else
-            await Owners.QueryAsync(new AtomicRpc(lead, RunnerCommand.AcceptOrder, projection, new(lead, default)), token)
-                .ConfigureAwait(false);
-    }
-
-    private ProjectionSet SetOf(string projection) =>
+    /// <summary>The set that has a consumer; the program's own if none does.</summary>
+    public ProjectionSet SetOf(string projection) =>
         _sets.FirstOrDefault(set => set.Host?.Registered.Any(id => id.Name == projection) == true) ?? own;
 }

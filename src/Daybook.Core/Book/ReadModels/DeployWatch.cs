@@ -16,7 +16,7 @@ namespace Daybook;
 /// <param name="progress">Identifies the book to their sink.</param>
 /// <param name="storage">The book.</param>
 /// <param name="feeds">Reads its journals.</param>
-/// <param name="source">The same, for atomic projections.</param>
+/// <param name="source">The same, for ordered builds.</param>
 /// <param name="deleted">The deleted aggregates.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where to log.</param>

@@ -41,6 +41,9 @@ public sealed class DocumentQuery<TDocument>
         return new(_model, _keyPrefix, _conditions.Add(condition), _order);
     }
 
+    /// <summary>Lets the query lack recent commands, see <see cref="IReadModel{TDocument}.AllowStale"/>.</summary>
+    public DocumentQuery<TDocument> AllowStale() => new(_model.AllowStale(), _keyPrefix, _conditions, _order);
+
     /// <summary>Sorts by a property, with nulls last, and replaces any earlier order. Ties are sorted by key.</summary>
     public DocumentQuery<TDocument> OrderBy<TValue>(Expression<Func<TDocument, TValue>> property) => Sorted([], property, false);
 

@@ -14,8 +14,10 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
     : IReadModel<TDocument>
     where TDocument : class
 {
+    private bool IsStale { get; init; }
+
     /// <summary>In a scope it is this object, so that a singleton that keeps it does not keep its first caller's tenant.</summary>
-    public IReadModel<TDocument> OfSink => scope().IsNone ? source().Of<TDocument>().OfSink : this;
+    public IReadModel<TDocument> OfSink => scope().IsNone ? Chosen(source().Of<TDocument>()).OfSink : this;
 
     /// <summary>Lets a container inject the read model, for the book with a key or the one without.</summary>
     public static void Register(IServiceCollection services, string? key = null) =>
@@ -25,6 +27,8 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
 
     /// <summary>The read model in the scope of the call. It waits for the first attempt to open the store.</summary>
     public ValueTask<IReadModel<TDocument>> OpenedAsync(CancellationToken cancellationToken) => OpenedAsync(scope(), cancellationToken);
+
+    public IReadModel<TDocument> AllowStale() => new InjectedReadModel<TDocument>(source, scope, acceptsStoredKeys) { IsStale = true };
 
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         await (await OpenedAsync(cancellationToken).ConfigureAwait(false)).GetAsync(key, cancellationToken).ConfigureAwait(false);
@@ -48,5 +52,7 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
 
     private async ValueTask<IReadModel<TDocument>> OpenedAsync(TenantScope tenant, CancellationToken cancellationToken) =>
         TenantReadModel<TDocument>.Of(
-            await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false), tenant, acceptsStoredKeys);
+            Chosen(await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false)), tenant, acceptsStoredKeys);
+
+    private IReadModel<TDocument> Chosen(IReadModel<TDocument> model) => IsStale ? model.AllowStale() : model;
 }

@@ -1,6 +1,7 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Diagnostics;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -126,21 +127,23 @@ internal sealed record OpenProjections(
                 reaction.Logger = logging.CreateLogger<ProjectionHost>();
             var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)
                 .ToDictionary(p => p.Writer.Projection.Name, p => p.Audience);
-            var host = parts.Own(new ProjectionHost(
-                projections.Select(p => p.Writer), plan.Decoder, plan.Options, time, plan.Scheduler.NewRandom(),
-                logging.CreateLogger<ProjectionHost>(), plan.Scheduler));
-            var context = host.Context;
-            context.Audiences = audiences;
-            context.Leads = plan.Site.Leads;
-            context.Watch = SinkWatch.Of(sink);
+            var context = new ProjectionRunnerContext(
+                plan.Decoder, plan.Options, plan.Scheduler, time, logging.CreateSafeLogger<ProjectionHost>(), plan.Scheduler.NewRandom())
+            {
+                Audiences = audiences,
+                Site = plan.Site,
+                Watch = SinkWatch.Of(sink),
+                IsObserved = plan.IsObserved,
+                Claims = new SinkClaims(readiness, plan.Scheduler),
+            };
             context.Jobs = plan.Jobs ?? context.Jobs;
             context.Memory = plan.Memory ?? context.Memory;
-            context.IsObserved = plan.IsObserved;
-            context.Claims = new SinkClaims(readiness, plan.Scheduler);
-            if (sink is ISupervisedSink supervised)
-                parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
+            var host = parts.Own(new ProjectionHost(projections.Select(p => p.Writer), context));
             var gates = projections.Where(p => p.IsReadModel)
                 .ToDictionary(p => p.Writer.Projection.Name, p => new ReadModelGate(p.Writer.Projection, sink, host, plan.Site));
+            context.LinkOf = name => gates[name].Current.Link;
+            if (sink is ISupervisedSink supervised)
+                parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
             var gated = projections.Select(p => p.Gated is null ? p : p with { ReadModel = p.Gated(gates[p.Writer.Projection.Name]) });
             return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates };
         }

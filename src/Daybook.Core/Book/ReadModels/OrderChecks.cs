@@ -32,12 +32,12 @@ internal static class OrderChecks
         foreach (var consumer in consumers)
         {
             var rule = consumer.Audience.Order!;
-            if (rule.IsAtomic || consumer.Writer is not IOrderedWriter writer)
+            if (consumer.Writer is not IAtomicWriter writer)
                 continue;
             try
             {
                 var position = await writer.ReadCurrentPositionAsync(token).ConfigureAwait(false);
-                if (position is not (null or IOrderedWriter.Start) && RefusalOf(rule, OrderMark.Parse(position).Mark) is { } refusal
+                if (position is not (null or StoredOrder.Start) && RefusalOf(rule, position) is { } refusal
                     && !await site.KeepsOrder(consumer.Writer.Projection, token).ConfigureAwait(false))
                     refusals.Add(refusal);
             }
@@ -54,10 +54,11 @@ internal static class OrderChecks
             : new(ErrorCode.InvalidArgument, string.Join(Environment.NewLine, refusals.Select(refusal => refusal.Message)));
     }
 
-    private static DaybookException? RefusalOf(OrderRule rule, OrderMark? mark)
+    private static DaybookException? RefusalOf(OrderRule rule, string position)
     {
+        var mark = OrderMark.Parse(position).Mark;
         var hasLeft = mark is { HasLeft: true };
-        var view = mark is null || hasLeft ? ProjectionOrder.ByPartition : mark.View;
+        var view = position is "" || hasLeft ? ProjectionOrder.ByPartition : mark?.View ?? ProjectionOrder.ByCommand;
         return rule.IsMetBy(view, hasLeft) && (view == rule.Wanted || !rule.IsDefault) ? null : rule.Refusal(
             $"Its stored build {(hasLeft ? "has left the order" : $"runs {view}")}. Set Order = ProjectionOrder.{view} to keep the " +
             "build, if its rows do not depend on the order. Or raise the Version in its [Projection] attribute to rebuild it, but only " +

@@ -164,10 +164,10 @@ internal sealed partial class ProjectionRegistrations
         : EventAudience.Of(reader) with { Probe = new NoticeProbe(selects) };
 
     private static IProjectionWriter Checked(IProjectionWriter writer, object projection, IProjectionSink sink) =>
-        !ProjectionAttribute.IsAtomic(projection.GetType()) || writer is IAtomicWriter { IsAtomic: true }
+        !DocumentLookups.AreUsedBy(projection.GetType()) || writer is IAtomicWriter
             ? writer
             : throw new DaybookException(ErrorCode.InvalidArgument,
-                $"{writer.Projection.Label} is atomic, but the writers of {sink.GetType().Name} do not implement " +
+                $"{writer.Projection.Label} has lookups, but the writers of {sink.GetType().Name} do not implement " +
                 $"{nameof(IAtomicWriter)}. Choose memory, SQLite or PostgreSQL for read models.");
 
     private static DaybookException Refused(Type first, Type second, string why) => new(ErrorCode.InvalidArgument, first == second

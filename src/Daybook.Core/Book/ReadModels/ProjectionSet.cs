@@ -13,7 +13,7 @@ namespace Daybook;
 /// </summary>
 /// <param name="models">The projections and their sink.</param>
 /// <param name="progress">Keeps the progress of the reactions among them in the book.</param>
-/// <param name="source">What the atomic ones read.</param>
+/// <param name="source">What ordered builds read.</param>
 internal sealed class ProjectionSet(ReadModels models, BookProgress progress, OrderedSource source)
 {
     private readonly ConcurrentDictionary<PartitionId, Attachment> _attached = new();

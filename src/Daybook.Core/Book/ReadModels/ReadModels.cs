@@ -38,7 +38,7 @@ internal sealed record ReadModelPlan
     public bool MayRun { get; init; } = true;
 
     /// <summary>The place of this process in the book.</summary>
-    public ReadModelSite Site { get; init; } = new(static () => null, IsSpread: true);
+    public ReadModelSite Site { get; init; } = ReadModelSite.None;
 
     /// <summary>Reads events for them.</summary>
     public required IEventDecoder Decoder { get; init; }
@@ -114,16 +114,14 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
         await TriedAsync(cancellationToken).ConfigureAwait(false);
         var gate = Opened().Gates.GetValueOrDefault(projection)
             ?? throw new DaybookException(ErrorCode.UnknownType, $"No projection '{projection}' was added to the book.");
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await gate.Current.ConfirmAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>How to wait for a projection without its owner; null unless its sink is open, and shared by all processes.</summary>
-    public async ValueTask<StoredWait?> StoredWaitAsync(string projection, CancellationToken cancellationToken)
+    /// <summary>The gate of a read model of this process; null for any other name, and while their store cannot be opened.</summary>
+    public async ValueTask<ReadModelGate?> GateOfAsync(string projection, CancellationToken cancellationToken)
     {
         await TriedAsync(cancellationToken).ConfigureAwait(false);
-        return Opening.Value is { } opened && opened.Gates.GetValueOrDefault(projection) is { IsShared: true } gate
-            ? new StoredWait(gate.Projection, gate.Sampler!, opened.Host, plan.Site)
-            : null;
+        return Opening.Value?.Gates.GetValueOrDefault(projection);
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>

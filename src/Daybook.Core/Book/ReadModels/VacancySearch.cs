@@ -36,7 +36,7 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
             await LearnOrderAsync(name, survey, away, cancellationToken).ConfigureAwait(false);
         var unclaimed = (from name in surveys.Keys
                          from partition in away
-                         where partition == opened.Host.LeadOf(name) || !opened.Host.HasOneRunner(name)
+                         where partition == opened.Host.LeadOf(name) || opened.Host.OrderOf(name) is not { IsOrdered: true }
                          where !surveys[name].IsClaimedBy(partition, opened.Host.ClaimOf(name, partition, EpochOf(partition)))
                          select (Name: name, Partition: partition)).ToList();
         var before = _epochs;

@@ -25,9 +25,6 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
 {
     public const RpcKind Number = (RpcKind)91;
 
-    /// <summary>An atomic projection may run in another process. It cannot be observed here, so it gets more time.</summary>
-    private const int LooksWithoutStatus = 25;
-
     /// <summary>In real time, because a test may have stopped the book's clock.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(200);
 
@@ -84,10 +81,10 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var wait = projections.WaitForAsync(id.Name, last, ending.Token).AsTask();
-        for (var looks = 1; !wait.IsCompleted && !ending.IsCancellationRequested; looks++)
+        while (!wait.IsCompleted && !ending.IsCancellationRequested)
         {
             await wait.WaitAsync(s_patience, TimeProvider.System, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!wait.IsCompleted && !(HasPassed(projections, id, last) ?? looks < LooksWithoutStatus))
+            if (!wait.IsCompleted && !HasPassed(projections, id, last))
                 ending.Cancel();
         }
         try
@@ -106,13 +103,9 @@ internal sealed class SettledQuery(PartitionId partition) : RpcRequest<SettledPa
     }
 
     /// <summary>If so, the wait only needs the sink's confirmation. A cancelled one would start from scratch in the next round.</summary>
-    /// <returns>Null if the consumer does not run in this process.</returns>
-    private static bool? HasPassed(BookProjections projections, ProjectionId id, Position last)
-    {
-        var builds = projections.StatusOf(id, last.Partition).Where(each => each.State != ProjectionState.Stopped).ToList();
-        return builds.Count == 0 ? null : builds.Exists(each =>
+    private static bool HasPassed(BookProjections projections, ProjectionId id, Position last) =>
+        projections.StatusOf(id, last.Partition).Any(each =>
             each is { State: ProjectionState.Running or ProjectionState.CatchingUp, IsOverdue: false } && each.Checkpoint > last.Offset);
-    }
 
     private async Task WaitAsync(TimerWriter timers, CancellationToken cancellationToken)
     {

@@ -43,8 +43,11 @@ internal abstract class BatchSource(RunnerSetup setup)
     public virtual string AttemptsKeyOn(PartitionId partition) =>
         AttemptsState.KeyOf(setup.Writer.Projection, setup.Writer.Build, partition);
 
-    /// <summary>The offset that the guard must have confirmed for a record; null if the record is known not to be applied.</summary>
-    public virtual JournalOffset? GuardedOffsetOf(Position position) => position.Offset;
+    /// <summary>What the sink has committed; null if that is the offset in the status.</summary>
+    public virtual IProjectionCheckpoint? Stored => null;
+
+    /// <inheritdoc cref="RunnerReach.Parked"/>
+    public virtual IReadOnlyDictionary<PartitionId, DaybookException>? ParkedErrors => null;
 
     /// <summary>Adds what only the source knows to a status.</summary>
     public virtual ProjectionStatus Describe(ProjectionStatus status) => status;
@@ -100,8 +103,8 @@ internal abstract class BatchSource(RunnerSetup setup)
     }
 
     /// <inheritdoc cref="ProjectionRunner.WaitAsync"/>
-    public virtual Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
-        Status.WaitForAsync(position.Offset, cancellationToken);
+    public virtual ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken) =>
+        Status.WaitAsync(target, cancellationToken);
 
     /// <inheritdoc cref="ProjectionRunner.Resume"/>
     public virtual void Resume(Position? skip) => Status.Resume(skip?.Offset);

@@ -3,15 +3,14 @@ using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
-/// <summary>The waits for a projection to pass an offset. Safe for many threads.</summary>
+/// <summary>The waits for a runner to reach their targets. Safe for many threads.</summary>
 internal sealed class CheckpointWaiters(Scheduler scheduler)
 {
     private readonly Lock _lock = new();
-    private readonly PriorityQueue<Promise<bool>, long> _waiting = new();
-    private JournalOffset _passed;
-    private DaybookException? _halted;
+    private readonly List<Waiter> _waiting = [];
+    private RunnerReach _reach = new(new OffsetCheckpoint(default));
 
-    /// <summary>Whether there is a wait that has not been passed, even if its caller has given up.</summary>
+    /// <summary>Whether there is a wait that has not ended, even if its caller has given up.</summary>
     internal bool Any
     {
         get
@@ -21,62 +20,94 @@ internal sealed class CheckpointWaiters(Scheduler scheduler)
         }
     }
 
-    /// <summary>Completes when the record at the offset has been applied; fails when it cannot be for now.</summary>
-    internal Task WaitAsync(JournalOffset offset, CancellationToken cancellationToken)
+    /// <summary>Whether one of them needs a stored checkpoint even for records that change nothing.</summary>
+    internal bool NeedStore
     {
-        lock (_lock)
+        get
         {
-            if (offset < _passed)
-                return Task.CompletedTask;
-            if (_halted is not null)
-                return Task.FromException(_halted);
-            var waiter = new Promise<bool>(scheduler);
-            _waiting.Enqueue(waiter, offset.Value);
-            return PassedAsync(waiter, cancellationToken);
+            lock (_lock)
+                return _waiting.Exists(static waiter => !waiter.Target.IsQuery);
         }
     }
 
-    /// <summary>Completes every wait for an offset before the checkpoint.</summary>
-    internal void Pass(JournalOffset checkpoint)
+    /// <summary>Completes with the stored checkpoint when the runner has reached a target; fails when it cannot for now.</summary>
+    internal ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken)
     {
         lock (_lock)
         {
-            (_passed, _halted) = (checkpoint, null);
-            while (_waiting.TryPeek(out var waiter, out var offset) && offset < checkpoint.Value)
-            {
-                _waiting.Dequeue();
-                waiter.TrySetResult(true);
-            }
+            if (_reach.Has(target))
+                return new(_reach.Stored);
+            if (_reach.ErrorFor(target) is { } error)
+                return ValueTask.FromException<IProjectionCheckpoint>(error);
+            var waiter = new Waiter(target, scheduler);
+            _waiting.Add(waiter);
+            return ReachedAsync(waiter, cancellationToken);
         }
     }
 
-    /// <summary>Fails every wait, and later ones, until the next <see cref="Pass"/>.</summary>
-    internal void Halt(DaybookException error)
+    /// <summary>Ends the waits that can end now. Later ones are judged in the same way.</summary>
+    internal void Release(RunnerReach reach)
     {
         lock (_lock)
         {
-            _halted = error;
-            while (_waiting.TryDequeue(out var waiter, out _))
-                waiter.TrySetException(error);
+            _reach = reach;
+            if (_waiting.Count > 0)
+                _waiting.RemoveAll(TryEnd);
         }
     }
+
+    private bool TryEnd(Waiter waiter) => _reach.Has(waiter.Target)
+        ? waiter.TrySetResult(_reach.Stored)
+        : _reach.ErrorFor(waiter.Target) is { } error && waiter.TrySetException(error);
 
     /// <summary>A job that waits here is not stuck: the consumer reports that itself.</summary>
-    private async Task PassedAsync(Promise<bool> waiter, CancellationToken cancellationToken)
+    private async ValueTask<IProjectionCheckpoint> ReachedAsync(Waiter waiter, CancellationToken cancellationToken)
     {
         using var unwatched = Job.SuspendWatch();
         try
         {
-            await waiter.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await waiter.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
             lock (_lock)
             {
                 if (_waiting.Count > 1) // replies that time out must not pile up behind a stuck projection
-                    _waiting.Remove(waiter, out _, out _);
+                    _waiting.Remove(waiter);
             }
             throw;
         }
+    }
+
+    private sealed class Waiter(BuildTarget target, Scheduler scheduler) : Promise<IProjectionCheckpoint>(scheduler)
+    {
+        public BuildTarget Target => target;
+    }
+}
+
+/// <summary>How far a runner has come, and why it comes no further.</summary>
+/// <param name="Stored">What its sink has committed.</param>
+internal readonly record struct RunnerReach(IProjectionCheckpoint Stored)
+{
+    /// <summary>What a query may rely on: <see cref="Stored"/>, or the end of later records that change nothing. Null before the first
+    /// claim, and while the runner or one of its partitions is halted.</summary>
+    public IProjectionCheckpoint? Readable { get; init; }
+
+    /// <summary>Null unless the runner cannot continue by itself.</summary>
+    public DaybookException? Halted { get; init; }
+
+    /// <summary>The errors of the partitions that an ordered build leaves out; null if there are none.</summary>
+    public IReadOnlyDictionary<PartitionId, DaybookException>? Parked { get; init; }
+
+    public bool Has(BuildTarget target) => (target.IsQuery ? Readable : Stored) is { } at && target.IsReachedBy(at);
+
+    public DaybookException? ErrorFor(BuildTarget target)
+    {
+        foreach (var position in Parked is null ? [] : target.Positions)
+        {
+            if (Parked!.TryGetValue(position.Partition, out var error) && (target.IsQuery || !target.IsReachedBy(Stored, position)))
+                return error;
+        }
+        return Halted;
     }
 }

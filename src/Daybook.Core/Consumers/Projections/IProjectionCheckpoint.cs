@@ -11,6 +11,9 @@ internal interface IProjectionCheckpoint
 
     /// <summary>Whether the read model has the events of a record.</summary>
     bool Covers(Position position);
+
+    /// <summary>Whether the runner can start again without a record and all before it.</summary>
+    bool HasReleased(Position position) => Covers(position);
 }
 
 /// <summary>The checkpoint of a runner on one partition.</summary>

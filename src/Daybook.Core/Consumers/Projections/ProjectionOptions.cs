@@ -58,7 +58,7 @@ public sealed record ProjectionOptions
     /// </summary>
     public TimeSpan OverdueAfter { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long a query waits for a read model that has not caught up, before it fails with <c>Unavailable</c>. Up to an hour.
+    /// <summary>How long a query waits for a read model that is still being built, before it fails with <c>Unavailable</c>. Up to an hour.
     /// Default 5 s.</summary>
     public TimeSpan ReadModelWait { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -14,6 +14,8 @@ internal sealed class ProjectionRunner(BatchSource source)
     private ActiveFailure? _failure;
     private volatile RoundMember? _member;
 
+    public RunnerSetup Setup => _setup;
+
     /// <summary>Null where the sink is not checked for lost commits.</summary>
     public CheckpointGuard? Guard => _setup.Guard;
 
@@ -38,14 +40,12 @@ internal sealed class ProjectionRunner(BatchSource source)
     /// <summary>A runner that is catching up or retrying writes each batch at once, and alone.</summary>
     private RoundMember? MemberNow => _setup.Machine.State == ProjectionState.Running ? _member : null;
 
-    /// <summary>Completes when the record at a position has been applied; fails when it cannot be for now. With
-    /// <paramref name="untilReleased"/>, the runner must also be able to start again without that record and all before it.</summary>
-    public Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
-        source.WaitAsync(position, untilReleased, cancellationToken);
+    /// <summary>Completes with the stored checkpoint when it has reached a resolved target; fails when it cannot for now.</summary>
+    public ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken) =>
+        source.WaitAsync(target, cancellationToken);
 
-    /// <inheritdoc cref="CheckpointGuard.HasConfirmed"/>
-    public bool HasConfirmed(Position position, long sinceRound) =>
-        source.GuardedOffsetOf(position) is { } offset && Guard?.HasConfirmed(offset, sinceRound) == true;
+    /// <inheritdoc cref="RunnerStatus.Refresh"/>
+    public void Refresh() => _status.Refresh();
 
     /// <summary>Retries what is parked, or skips the event at a position.</summary>
     public void Resume(Position? skip) => source.Resume(skip);

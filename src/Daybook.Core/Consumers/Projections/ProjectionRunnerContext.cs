@@ -5,14 +5,17 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Projections;
 
-/// <summary>What every runner of a host shares. A book adds its parts before any runner starts.</summary>
+/// <summary>What every runner of a host shares. A book adds its parts before it creates the host, or before any runner starts.</summary>
 internal sealed record ProjectionRunnerContext(
-    IEventDecoder Decoder, ProjectionOptions Options, Scheduler Scheduler, TimeProvider Time, ILogger Logger)
+    IEventDecoder Decoder, ProjectionOptions Options, Scheduler Scheduler, TimeProvider Time, ILogger Logger, Random Random)
 {
     /// <summary>How long a job may take to stop. Only code that ignores its cancellation takes longer.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
+    private readonly Lock _lock = new();
     private object? _documentsLock;
+
+    public ProjectionOptions Options { get; } = Valid(Options);
 
     /// <summary>The book's supervisor. A host without a book has its own.</summary>
     internal JobSupervisor Jobs { get; set; } = new(Scheduler, Time, Logger);
@@ -41,8 +44,14 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Keeps the retries of parked runners. Set before any runs; null if the host is not that of a book.</summary>
     internal BookProgress? Book { get; set; }
 
-    /// <summary>Which partitions run the ordered builds; null if the host is not that of a book.</summary>
-    internal ProjectionLeads? Leads { get; set; }
+    /// <summary>The place of this process in its book.</summary>
+    internal ReadModelSite Site { get; init; } = ReadModelSite.None;
+
+    /// <summary>Finds the link to the other processes of a read model, by its name.</summary>
+    internal Func<string, BuildLink> LinkOf { get; set; } = static name => throw new KeyNotFoundException(name);
+
+    /// <summary>Called when a sink has lost commits of a projection on a partition.</summary>
+    internal Action<ProjectionId, PartitionId> RolledBack { get; set; } = static (_, _) => { };
 
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind { get; private set; }
@@ -54,6 +63,12 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>The holder of a consumer's batches. A paced build has its own, because it keeps them for long.</summary>
     internal MemoryHolder HolderOf(string consumer, bool isPaced = false) =>
         Memory.Holder(isPaced ? $"rebuild/{consumer}" : $"consumer/{consumer}");
+
+    internal Random NewRandom()
+    {
+        lock (_lock)
+            return new(Random.Next());
+    }
 
     internal bool IsOverdue(TimeSpan trouble) => trouble > Options.OverdueAfter;
 
@@ -80,5 +95,11 @@ internal sealed record ProjectionRunnerContext(
     {
         HasLeftBehind = true;
         Logger.LeftBehind(projection.Label, partition, s_patience.TotalSeconds);
+    }
+
+    private static ProjectionOptions Valid(ProjectionOptions options)
+    {
+        options.Validate();
+        return options;
     }
 }

@@ -43,8 +43,8 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
     /// </summary>
     public CancellationToken? Stopping { get; set; }
 
-    /// <summary>Null unless an operator has paused the consumer. Set before its batches are made.</summary>
-    public RunnerPause? Pause { get; set; }
+    /// <summary>Null unless an operator has paused the consumer.</summary>
+    public RunnerPause? Pause { get; init; }
 
     /// <inheritdoc cref="ProjectionRunner.Guard"/>
     public CheckpointGuard? Guard { get; init; }

@@ -20,6 +20,7 @@ internal sealed class RunnerStatus
     private volatile Snapshot _now;
     private volatile IProjectionCheckpoint? _passed;
     private volatile Action? _waitBegun;
+    private bool _hasStarted;
 
     internal RunnerStatus(BatchSource source, IEventFeed feed)
     {
@@ -36,14 +37,14 @@ internal sealed class RunnerStatus
 
     internal ActiveFailures Failures { get; }
 
-    /// <summary>What <see cref="PassedAsync"/> waits for instead of the checkpoint; null for the checkpoint.</summary>
-    internal Func<JournalOffset>? Progress { get; init; }
-
     /// <summary>Set when the runner starts.</summary>
     internal RunnerReport? Report { get; set; }
 
-    /// <summary>Whether a caller waits for a position that is not stored yet.</summary>
+    /// <summary>Whether a caller waits for records that the runner has not reached.</summary>
     internal bool IsWaitedFor => _waiters.Any;
+
+    /// <inheritdoc cref="CheckpointWaiters.NeedStore"/>
+    internal bool NeedsStore => _waiters.NeedStore;
 
     /// <summary>Called when <see cref="IsWaitedFor"/> may have become true.</summary>
     internal Action? WaitBegun
@@ -52,12 +53,16 @@ internal sealed class RunnerStatus
         set => _waitBegun = value;
     }
 
-    /// <summary>The end of records that change nothing, while the stored checkpoint lies before them. It is shown, but ends no wait.
+    /// <summary>The end of records that change nothing, while the stored checkpoint lies before them. It ends only the waits of queries.
     /// </summary>
     internal IProjectionCheckpoint? Passed
     {
         get => _passed;
-        set => _passed = value;
+        set
+        {
+            _passed = value;
+            ReleaseWaiters();
+        }
     }
 
     /// <summary>The status as the runner last published it.</summary>
@@ -77,33 +82,20 @@ internal sealed class RunnerStatus
 
     private CheckpointGuard? Guard => _setup.Guard;
 
-    /// <summary>A batch that ends the wait has just checked the sink. A checkpoint from before the call may have been lost since.</summary>
-    internal Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken)
+    /// <summary>A batch that ends the wait has just checked the sink. A checkpoint from before the call may have been lost since, and so
+    /// may one that a query gets without a batch.</summary>
+    /// <returns>The stored checkpoint.</returns>
+    internal async ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken)
     {
-        var wait = PassedAsync(offset, cancellationToken);
-        return Guard is not null && wait.IsCompletedSuccessfully ? ConfirmedAsync() : wait;
-
-        async Task ConfirmedAsync()
-        {
-            await ConfirmAsync(offset, cancellationToken).ConfigureAwait(false);
-            await PassedAsync(offset, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <inheritdoc cref="CheckpointWaiters.WaitAsync"/>
-    internal Task PassedAsync(JournalOffset offset, CancellationToken cancellationToken)
-    {
-        var wait = _waiters.WaitAsync(offset, cancellationToken);
-        if (_waiters.Any)
-            WaitBegun?.Invoke();
-        return wait;
-    }
-
-    /// <summary>Returns when the sink has the record at an offset, or the runner has gone back to the sink's checkpoint.</summary>
-    internal async Task ConfirmAsync(JournalOffset offset, CancellationToken cancellationToken)
-    {
-        if (Guard is not null && await Guard.ConfirmAsync(offset, cancellationToken).ConfigureAwait(false) is { } halted)
+        var wait = ReachedAsync(target, cancellationToken);
+        var mayBeLost = wait.IsCompleted || target.IsQuery;
+        var stored = await wait.ConfigureAwait(false);
+        var last = stored.Sum.Plus(-1);
+        if (Guard is null || !target.Confirms || !mayBeLost || (target.SinceRound is { } round && Guard.HasConfirmed(last, round)))
+            return stored;
+        if (await Guard.ConfirmAsync(last, cancellationToken).ConfigureAwait(false) is { } halted)
             throw Halted(halted, _now.Worst?.Error);
+        return await ReachedAsync(target, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="ActiveFailures.TryResume"/>
@@ -121,7 +113,10 @@ internal sealed class RunnerStatus
         if (_setup.Pause is not null && phase != ProjectionState.Starting)
             phase = ProjectionState.Paused;
         lock (_lock)
+        {
             _step = (next, phase, machine.Checkpoint.Sum, machine.Skipped);
+            _hasStarted |= phase != ProjectionState.Starting;
+        }
         Refresh();
     }
 
@@ -142,8 +137,23 @@ internal sealed class RunnerStatus
             _setup.Context.Logger.StateChanged(_setup.Writer.Projection.Label, _feed.Partition, now.State, now.Checkpoint, null, null);
     }
 
+    internal void End()
+    {
+        lock (_lock)
+            _step.Phase = ProjectionState.Stopped;
+        Refresh();
+    }
+
+    private ValueTask<IProjectionCheckpoint> ReachedAsync(BuildTarget target, CancellationToken cancellationToken)
+    {
+        var wait = _waiters.WaitAsync(target, cancellationToken);
+        if (!wait.IsCompleted)
+            WaitBegun?.Invoke();
+        return wait;
+    }
+
     /// <summary>Completes the waits that progress has passed, and fails the others if it cannot move by itself.</summary>
-    internal void ReleaseWaiters()
+    private void ReleaseWaiters()
     {
         lock (_lock)
         {
@@ -151,19 +161,17 @@ internal sealed class RunnerStatus
             var isHalted = state is ProjectionState.Stopped or ProjectionState.Paused
                 || (state == ProjectionState.Parked && checkpoint >= worst!.Offset);
             // A checkpoint beyond its bound counts records that the journal has lost.
-            if (!isHalted || Progress is not null || _source.Finished is not null
-                || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_setup.Writer) ?? _feed.Head))
-                _waiters.Pass(Progress?.Invoke() ?? checkpoint);
-            if (isHalted)
-                _waiters.Halt(Halted(Published, worst?.Error));
+            var isValid = !isHalted || _source.Finished is not null
+                || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_setup.Writer) ?? _feed.Head);
+            var stored = _source.Stored ?? new OffsetCheckpoint(isValid ? checkpoint : default);
+            var parked = _source.ParkedErrors;
+            _waiters.Release(new RunnerReach(stored)
+            {
+                Readable = _hasStarted && !isHalted && parked is null ? _passed ?? stored : null,
+                Halted = isHalted ? Halted(Published, worst?.Error) : null,
+                Parked = parked,
+            });
         }
-    }
-
-    internal void End()
-    {
-        lock (_lock)
-            _step.Phase = ProjectionState.Stopped;
-        Refresh();
     }
 
     private Snapshot Take()

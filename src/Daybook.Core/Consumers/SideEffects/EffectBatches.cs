@@ -86,8 +86,8 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
         _ => status,
     };
 
-    public override Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
-        IsOff ? Task.FromException(SideEffectSwitch.Refusal()) : base.WaitAsync(position, untilReleased, cancellationToken);
+    public override ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken) =>
+        IsOff ? throw SideEffectSwitch.Refusal() : base.WaitAsync(target, cancellationToken);
 
     public override async Task RunAsync(Func<CancellationToken, Task> steps, CancellationToken stop)
     {

@@ -8,11 +8,12 @@ namespace Daybook.Core.Model;
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class FoldDispatch
 {
-    /// <summary>Whether the code names one of the event types or the method, or makes a call whose target cannot be read.</summary>
+    /// <summary>Whether the code names one of the event types or the method, or cannot be read to its end.</summary>
     public static bool MayHandle(Type state, Type[] events, string method)
     {
         var origin = new CodeOrigin();
         var seen = new HashSet<(Module, int)>();
+        var budget = new WalkBudget();
         var own = StoredMembers.Hierarchy(state).SelectMany(type => type.GetMembers(CodeDigest.Declared)).OfType<MethodBase>().ToArray();
         var open = new Stack<MethodBase>(own.Where(each => each is ConstructorInfo or { Name: "Apply" or "Create" or "ShouldDelete" }));
         try
@@ -21,7 +22,7 @@ internal static class FoldDispatch
             {
                 if (!origin.IsOwn(next.DeclaringType) || !seen.Add((next.Module, next.MetadataToken)))
                     continue;
-                if (CodeReader.TextsOf(next).Contains(method))
+                if (!budget.TryEnter(next) || CodeReader.TextsOf(next).Contains(method))
                     return true;
                 foreach (var member in CodeReader.MembersOf(next, withTypes: true))
                 {

@@ -1,5 +1,3 @@
-using Daybook.Core.Log;
-
 namespace Daybook.Core.Model;
 
 /// <summary>The copies of mutable states that the handler on this thread was given. A change to one is lost unless an event records it.
@@ -11,6 +9,9 @@ internal static class HandlerCopies
 
     [ThreadStatic]
     private static bool t_isWatching;
+
+    /// <summary>Whether the handler was given any.</summary>
+    public static bool Exist => t_copies is [_, ..];
 
     /// <summary>Notes the copies from now on, until <see cref="End"/>.</summary>
     public static void Begin() => t_isWatching = true;
@@ -33,23 +34,17 @@ internal static class HandlerCopies
     /// <summary>Fails an accepted decision whose handler has changed the state of an aggregate that takes no event.</summary>
     /// <param name="targets">The aggregates that are locked.</param>
     /// <param name="states">Their states.</param>
-    /// <param name="writes">What the decision writes.</param>
-    /// <param name="unchanged">The streams among those writes whose states take none of the events.</param>
+    /// <param name="changed">The streams whose states take an event of the decision.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.HandlerFailed"/>.</exception>
-    public static void Check(
-        ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, List<StreamWrite> writes, List<StreamId> unchanged)
+    public static void Check(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, HashSet<StreamId> changed)
     {
-        if (t_copies is not [_, ..] || writes.Count - unchanged.Count == targets.Length)
-            return;
-        var changed = writes.Select(static write => write.Stream).ToHashSet();
-        changed.ExceptWith(unchanged);
         var others = new Dictionary<object, StreamId>(ReferenceEqualityComparer.Instance);
         for (var i = 0; i < targets.Length; i++)
         {
             if (states[i].State is { } kept && !changed.Contains(targets[i].Stream))
                 others[kept] = targets[i].Stream;
         }
-        foreach (var (model, kept, copy) in t_copies)
+        foreach (var (model, kept, copy) in t_copies!)
         {
             if (others.TryGetValue(kept, out var stream) && IsChanged(model, kept, copy))
                 throw new DaybookException(ErrorCode.HandlerFailed,

@@ -29,15 +29,12 @@ internal sealed class ResumeQuery(string projection, PartitionId partition, Jour
         encoder.WriteVarint(skip is { } offset ? offset.Value + 1 : 0);
     }
 
-    public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    public override ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
-        var (command, position) = (skip is null ? RunnerCommand.Retry : RunnerCommand.Skip, new Position(Partition, skip ?? default));
-        if (owner.Projections is IRunningBuilds atomic && atomic.IsAtomic(projection))
-            await atomic.SendAsync(command, projection, position, cancellationToken).ConfigureAwait(false);
-        else if (skip is not null)
-            owner.Projections.Skip(projection, position);
+        if (skip is { } offset)
+            owner.Projections.Skip(projection, new Position(Partition, offset));
         else
             owner.Projections.Retry(projection, Partition);
-        return true;
+        return new(true);
     }
 }

@@ -1,5 +1,5 @@
 using Daybook.Core.Features;
-using Daybook.Core.Rpc;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Operations;
 

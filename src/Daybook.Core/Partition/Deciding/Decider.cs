@@ -220,8 +220,9 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
                 Widen(request, NeededWithinLimit(targets, lookup), isShared);
             else if (verdict.Kind == VerdictKind.Accepted && targets.Length > context.Limits.MaxStreams && targets[^1].IsTag)
                 NeededWithinLimit(targets, lookup);
-            if (verdict.Kind == VerdictKind.Accepted && request.Binding is { GetsCopies: true })
-                HandlerCopies.Check(targets, states, verdict.Writes, _plan.Unchanged);
+            if (verdict.Kind == VerdictKind.Accepted && request.Binding is { GetsCopies: true } && HandlerCopies.Exist
+                && verdict.Writes.Count - _plan.Unchanged.Count != targets.Length)
+                HandlerCopies.Check(targets, states, [.. verdict.Writes.Select(static write => write.Stream).Except(_plan.Unchanged)]);
             return verdict;
         }
         catch (ValueRejectedException e)

@@ -17,6 +17,8 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
 
     public CommandProgress Progress { get; } = new(services.Time);
 
+    public bool HasLease => lease.IsValid;
+
     /// <summary>Delivers replies and clears the list. Called in the owner's turn.</summary>
     public void Send(List<Reply> replies, long now)
     {

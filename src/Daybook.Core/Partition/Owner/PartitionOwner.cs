@@ -101,6 +101,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     public PartitionFeed Feed { get; }
 
+    /// <summary>The end of all that any owner has acknowledged so far; null unless the lease is valid (invariant F4).</summary>
+    public JournalOffset? LeasedHead => _sender.HasLease && !Feed.IsStopped ? Feed.Head : null;
+
     public JournalSequencer Sequencer { get; }
 
     public SummaryWorker Summaries { get; }

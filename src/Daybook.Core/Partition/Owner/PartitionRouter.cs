@@ -126,6 +126,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>The offset after the last durable record of a partition that is owned here; null for any other.</summary>
     public JournalOffset? HeadOf(PartitionId partition) => _hosts[partition.Value].Owner?.Feed.Head;
 
+    /// <inheritdoc cref="PartitionOwner.LeasedHead"/>
+    public JournalOffset? LeasedHeadOf(PartitionId partition) => _hosts[partition.Value].Owner?.LeasedHead;
+
     /// <summary>The feed of a partition that is owned here; null for any other.</summary>
     public PartitionFeed? FeedOf(PartitionId partition) => _hosts[partition.Value].Owner?.Feed;
 

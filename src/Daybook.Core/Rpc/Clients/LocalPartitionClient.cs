@@ -220,6 +220,9 @@ internal sealed class LocalPartitionClient(
             },
             new ListRequest(prefix, from), cancellationToken);
 
+    /// <summary>Answers for the consumers that are about more than one partition.</summary>
+    public required IRunningBuilds Builds { get; init; }
+
     public ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken) =>
         projections.WaitForAsync(projection, position, cancellationToken);
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Rpc;
 
@@ -25,23 +26,4 @@ internal static class PartitionReads
     public static IAsyncEnumerable<RecordedEvent> KeptEventsAsync(
         this IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken) =>
         partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken).UntilTruncated();
-
-    /// <summary>Ends a backward read at the first event that was truncated.</summary>
-    public static async IAsyncEnumerable<RecordedEvent> UntilTruncated(this IAsyncEnumerable<RecordedEvent> events)
-    {
-        await using var reading = events.ConfigureAwait(false).GetAsyncEnumerator();
-        while (true)
-        {
-            try
-            {
-                if (!await reading.MoveNextAsync())
-                    break;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-            {
-                break;
-            }
-            yield return reading.Current;
-        }
-    }
 }

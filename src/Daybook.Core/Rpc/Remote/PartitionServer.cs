@@ -172,6 +172,8 @@ internal sealed class PartitionServer(
         RpcKind.OrderedBuild => OrderedBuildRpc.Read(ref decoder),
         RpcKind.BuildStatuses => BuildStatusesRpc.Read(ref decoder),
         RpcKind.SharedWait => SharedWaitRpc.Read(ref decoder),
+        RpcKind.Reach => ReachRpc.Read(ref decoder),
+        RpcKind.Ends => EndsRpc.Read(ref decoder),
         RpcKind.Lead => LeadRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),
         RpcKind.Truncation => TruncationQuery.Read(ref decoder),

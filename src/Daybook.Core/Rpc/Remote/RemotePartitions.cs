@@ -27,6 +27,9 @@ internal sealed class RemotePartitions(
 
     public PartitionMap Map { get; } = PartitionMap.For(options);
 
+    /// <summary>Returns the level of the book, which says which requests all owners know.</summary>
+    public Func<Version> Level { get; init; } = static () => BookLevels.Newest;
+
     public OwnerGroups Groups { get; } = new(options.Partitions);
 
     /// <summary>Every command of this process passes it once, even if its partition is owned here.</summary>

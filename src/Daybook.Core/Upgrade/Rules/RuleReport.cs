@@ -55,7 +55,7 @@ internal sealed partial class RuleReport(StoredBook storage, BookModel model, IE
         _isDue = isUpgraded && TakesPlugins ? Types.Any(type => type.IsCollectible) : Types.Any() || model.Shapes.Types.Count > 0;
         if (!isUpgraded)
             return;
-        var ordered = HasSeveralPartitions ? Array.FindAll(_projections, rule => !rule.IsAtomic) : [];
+        var ordered = HasSeveralPartitions ? _projections : [];
         Kept = [.. ordered.Select(rule => KeptOrders.EntryOf(ProjectionId.Of(rule.Class)))];
         _changes = [.. RuleChange.OfStates(model), .. RuleChange.OfHandlers(model), .. RuleChange.OfProjections(ordered)];
         if (_changes.Where(change => EditionMark.Of(change.Type) is null).ToArray() is [_, ..] open)

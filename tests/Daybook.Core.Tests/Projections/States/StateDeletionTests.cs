@@ -1,17 +1,19 @@
 using Daybook.Core.Tests.Upgrading;
+using Daybook.Projections;
 using Daybook.Servers;
 using static Daybook.Core.Tests.Projections.States.Theater;
 using Seat = Daybook.Core.Tests.Projections.States.Theater.Seat;
+using static Daybook.Projections.ProjectionOrder;
 
 namespace Daybook.Core.Tests.Projections.States;
 
 /// <summary>Deleting an aggregate reaches the documents of <c>AddReadModel</c>.</summary>
 public sealed class StateDeletionTests
 {
-    [Theory, InlineData(false, null), InlineData(true, null), InlineData(false, "north")]
-    public async Task Document_of_a_deleted_aggregate_is_removed(bool atomic, string? tenant)
+    [Theory, InlineData(ByPartition, null), InlineData(ByCommand, null), InlineData(ByPartition, "north")]
+    public async Task Document_of_a_deleted_aggregate_is_removed(ProjectionOrder order, string? tenant)
     {
-        await using var book = await Builder().AddReadModel<Seat>(repliesWait: true, atomic: atomic).OpenAsync();
+        await using var book = await Builder().AddReadModel<Seat>(repliesWait: true, order: order).OpenAsync();
         using var entered = tenant is null ? null : book.EnterTenant(tenant);
         await SendAllAsync(book, new Offer("a1", 30), new Offer("a2", 40));
 

@@ -3,17 +3,18 @@ using Daybook.Projections.Memory;
 using Daybook.Servers;
 using Daybook.Testing.Clusters;
 using static Daybook.Core.Tests.Projections.States.Theater;
+using static Daybook.Projections.ProjectionOrder;
 
 namespace Daybook.Core.Tests.Projections.States;
 
 /// <summary>The documents of <c>AddReadModel</c> equal the states of the aggregates.</summary>
 public sealed class StateReadModelTests
 {
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task Documents_are_the_states_with_their_keys_versions_and_upcasts(bool atomic)
+    [Theory, InlineData(ByPartition), InlineData(ByCommand)]
+    public async Task Documents_are_the_states_with_their_keys_versions_and_upcasts(ProjectionOrder order)
     {
         await using var book = await Builder()
-            .AddReadModel<Seat>(repliesWait: true, index => index.By(seat => seat.Price), atomic).OpenAsync();
+            .AddReadModel<Seat>(repliesWait: true, index => index.By(seat => seat.Price), order).OpenAsync();
 
         await SendAllAsync(book, new Offer("a/1", 30), new OfferInCents("a2", 2000), new Offer("a3", 10), new Hold("a3", "ann"));
 
@@ -105,7 +106,7 @@ public sealed class StateReadModelTests
         Assert.Equal(first, await VersionAsync(Builder().AddReadModel<Seat>(repliesWait: true, index => index.By(seat => seat.Price))));
         Assert.NotEqual(first, await VersionAsync(Builder(centsPerUnit: 10).AddReadModel<Seat>()));
         Assert.NotEqual(first, await VersionAsync(Builder().AddReadModel<Seat>(revision: 1)));
-        Assert.NotEqual(first, await VersionAsync(Builder().AddReadModel<Seat>(atomic: true)));
+        Assert.NotEqual(first, await VersionAsync(Builder().AddReadModel<Seat>(order: ProjectionOrder.ByCommand)));
     }
 
     [Fact]

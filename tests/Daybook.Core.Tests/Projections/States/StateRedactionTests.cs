@@ -1,7 +1,9 @@
 using Daybook.Core.Tests.Upgrading;
+using Daybook.Projections;
 using Daybook.Servers;
 using static Daybook.Core.Tests.Projections.States.Theater;
 using Seat = Daybook.Core.Tests.Projections.States.Theater.Seat;
+using static Daybook.Projections.ProjectionOrder;
 
 namespace Daybook.Core.Tests.Projections.States;
 
@@ -10,12 +12,12 @@ public sealed class StateRedactionTests
 {
     private const string Secret = "4111111111111111";
 
-    [Theory, InlineData(false, false), InlineData(true, false), InlineData(false, true)]
-    public async Task Document_loses_the_value_and_goes_on(bool atomic, bool isTruncated)
+    [Theory, InlineData(ByPartition, false), InlineData(ByCommand, false), InlineData(ByPartition, true)]
+    public async Task Document_loses_the_value_and_goes_on(ProjectionOrder order, bool isTruncated)
     {
         await using var book = await new ReleasedBook(builder => Add(builder)).Builder()
             .Configure(options => options.Partitions = isTruncated ? 1 : 4)
-            .AddReadModel<Seat>(repliesWait: true, atomic: atomic).OpenAsync();
+            .AddReadModel<Seat>(repliesWait: true, order: order).OpenAsync();
         await SendAllAsync(book, new Offer("a1", 30));
         if (isTruncated)
             await ReleasedBook.TruncateAsync(book);
@@ -57,8 +59,8 @@ public sealed class StateRedactionTests
         Assert.Equal((await book.ReadAsync<Actor>("ann")).State, await book.ReadModel<Actor>().GetAsync("ann"));
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task New_build_passes_a_notice_that_later_events_follow(bool atomic)
+    [Theory, InlineData(ByPartition), InlineData(ByCommand)]
+    public async Task New_build_passes_a_notice_that_later_events_follow(ProjectionOrder order)
     {
         var stores = new ReleasedBook(builder => Add(builder));
         await using (var first = await stores.OpenAsync())
@@ -68,7 +70,7 @@ public sealed class StateRedactionTests
             await SendAllAsync(first, new Hold("a1", "bob"));
         }
 
-        await using var book = await stores.Builder().AddReadModel<Seat>(repliesWait: true, atomic: atomic).OpenAsync();
+        await using var book = await stores.Builder().AddReadModel<Seat>(repliesWait: true, order: order).OpenAsync();
         await SendAllAsync(book, new Hold("a1", "eve"));
 
         Assert.Equal((await book.ReadAsync<Seat>("a1")).State, await book.ReadModel<Seat>().GetAsync("a1"));

@@ -111,7 +111,7 @@ public sealed class AtomicProjectionTests
 
     public sealed record TicketEvents(int Count);
 
-    [Projection("tickets", Atomic = true)]
+    [Projection("tickets", Order = ProjectionOrder.ByCommand)]
     public sealed class Tickets : IDocumentProjection<TicketEvents>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Lives.Moved moved ? [$"{moved.Ticket}"] : [];

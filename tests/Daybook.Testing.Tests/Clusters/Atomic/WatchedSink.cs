@@ -21,7 +21,9 @@ internal sealed class WatchedSink(IProjectionSink sink, Action<object> committed
     {
         public ProjectionId Projection => writer.Projection;
 
-        public bool IsAtomic => writer.IsAtomic;
+        public ValueTask<string?> ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start,
+            CancellationToken cancellationToken) =>
+            writer.ChooseOrderAsync(partition, epoch, start, cancellationToken);
 
         public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
             writer.StartAsync(partition, epoch, cancellationToken);

@@ -7,7 +7,7 @@ namespace Daybook.Testing.Tests.Lives;
 public sealed record TrialBalance(int Total, int Movements);
 
 /// <summary>An atomic projection whose total must be zero in every commit.</summary>
-[Projection(Name, Atomic = true, Types = ["life.moved"])]
+[Projection(Name, Order = ProjectionOrder.ByCommand, Types = ["life.moved"])]
 public class Trial : IDocumentProjection<TrialBalance>
 {
     public const string Name = "trial", Key = "all";

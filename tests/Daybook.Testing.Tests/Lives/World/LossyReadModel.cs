@@ -6,16 +6,12 @@ namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>One projection in a <see cref="LossySink"/>. Its documents are immutable, so they are stored as they are.</summary>
 internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProjection<TDocument> projection)
-    : IAtomicWriter, IOrderedWriter, IReadModel<TDocument>
+    : IAtomicWriter, IReadModel<TDocument>
     where TDocument : class
 {
     private static readonly DocumentForm<TDocument> s_form = new(JsonSerializerOptions.Default);
 
     public ProjectionId Projection { get; } = ProjectionId.Of(projection.GetType());
-
-    public bool IsAtomic { get; } = ProjectionAttribute.IsAtomic(projection.GetType());
-
-    public bool IsShared => true;
 
     private string Position => sink.Now.Positions.GetValueOrDefault(Projection, "");
 
@@ -33,15 +29,15 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
         return ValueTask.CompletedTask;
     }
 
-    public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken)
+    public ValueTask<string?> ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start, CancellationToken cancellationToken)
     {
         if (Position.Length == 0 && !sink.Now.Checkpoints.Keys.Any(key => key.Id == Projection))
         {
-            sink.Commit(wantsOrder
-                ? sink.Now with { Positions = sink.Now.Positions.SetItem(Projection, IOrderedWriter.Start) }
+            sink.Commit(start is not null
+                ? sink.Now with { Positions = sink.Now.Positions.SetItem(Projection, start) }
                 : sink.Now.At(Projection, partition, epoch, default));
         }
-        return new(IOrderedWriter.IsOrdered(Position));
+        return new(sink.Now.Positions.GetValueOrDefault(Projection));
     }
 
     public ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken) =>

@@ -51,19 +51,16 @@ internal sealed class FenceWatch
         public ICheckpoints Checkpoints(string name) => ((ICheckpointSink)sink).Checkpoints(name);
     }
 
-    private sealed class WatchedWriter(IAtomicWriter writer, FenceWatch watch) : IAtomicWriter, IOrderedWriter
+    private sealed class WatchedWriter(IAtomicWriter writer, FenceWatch watch) : IAtomicWriter
     {
         public ProjectionId Projection => writer.Projection;
 
-        public bool IsAtomic => false;
-
-        public bool IsShared => true;
-
-        public ValueTask<bool> ChooseOrderAsync(PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken) =>
-            ((IOrderedWriter)writer).ChooseOrderAsync(partition, epoch, wantsOrder, cancellationToken);
+        public ValueTask<string?> ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start,
+            CancellationToken cancellationToken) =>
+            writer.ChooseOrderAsync(partition, epoch, start, cancellationToken);
 
         public ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken) =>
-            ((IOrderedWriter)writer).ReadCurrentPositionAsync(cancellationToken);
+            writer.ReadCurrentPositionAsync(cancellationToken);
 
         public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
             writer.ReadPositionAsync(cancellationToken);

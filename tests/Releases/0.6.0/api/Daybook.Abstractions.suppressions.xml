@@ -55,4 +55,14 @@
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Daybook.TransactionId.get_HomeEpoch</Target>
   </Suppression>
+  <Suppression>
+    <!-- Projections run by command unless they declare another Order. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.Projections.ProjectionAttribute.get_Atomic</Target>
+  </Suppression>
+  <Suppression>
+    <!-- Projections run by command unless they declare another Order. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.Projections.ProjectionAttribute.set_Atomic(System.Boolean)</Target>
+  </Suppression>
 </Suppressions>

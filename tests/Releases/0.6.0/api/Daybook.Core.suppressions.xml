@@ -80,4 +80,29 @@
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Daybook.Projections.ProjectionPace.#ctor(System.Double,System.TimeProvider)</Target>
   </Suppression>
+  <Suppression>
+    <!-- The sink stores the order of a build, see ChooseOrderAsync. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.Projections.IAtomicWriter.get_IsAtomic</Target>
+  </Suppression>
+  <Suppression>
+    <!-- The sink stores the order of a build, see ChooseOrderAsync. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.Projections.Memory.MemoryProjectionWriter`1.get_IsAtomic</Target>
+  </Suppression>
+  <Suppression>
+    <!-- The internal IOrderedWriter is now part of IAtomicWriter. -->
+    <DiagnosticId>CP0008</DiagnosticId>
+    <Target>T:Daybook.Projections.Memory.MemoryProjectionWriter`1</Target>
+  </Suppression>
+  <Suppression>
+    <!-- Replaces IsAtomic. -->
+    <DiagnosticId>CP0006</DiagnosticId>
+    <Target>M:Daybook.Projections.IAtomicWriter.ChooseOrderAsync(Daybook.PartitionId,Daybook.Epoch,System.String,System.Threading.CancellationToken)</Target>
+  </Suppression>
+  <Suppression>
+    <!-- The parameter order replaces atomic. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.ReadModelBuilderExtensions.AddReadModel``1(Daybook.DaybookBuilder,System.Boolean,System.Action{Daybook.Projections.DocumentIndexes{``0}},System.Boolean,System.String,System.Int32)</Target>
+  </Suppression>
 </Suppressions>

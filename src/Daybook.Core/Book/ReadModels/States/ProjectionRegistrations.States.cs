@@ -27,9 +27,7 @@ internal sealed partial class ProjectionRegistrations
         OpenProjection Open(IProjectionSink sink, ProjectionParts parts)
         {
             var models = parts.Models!;
-            var (id, isAtomic) = added.In(models.First);
-            var projection = isAtomic ? new AtomicStateProjection<TState>(id, models, indexes)
-                : new StateProjection<TState>(id, models, indexes);
+            var projection = new StateProjection<TState>(added.In(models.First), models, indexes);
             return ComputedProjections.Open(projection, () => OpenDocuments(sink, projection))
                 with { Audience = projection.Audience, RepliesWait = repliesWait, State = typeof(TState) };
         }

@@ -4,13 +4,13 @@ using Daybook.Projections;
 namespace Daybook;
 
 /// <summary>Keeps the state of each aggregate of one type as a document, by the aggregate's own fold.</summary>
-/// <remarks>The attribute gives only the order; see <see cref="ComputedProjections"/> for the name and version.</remarks>
-[Projection("", Order = ProjectionOrder.ByPartition)]
-internal class StateProjection<TState>(ProjectionId id, CurrentModel models, Action<DocumentIndexes<TState>>? declare)
+/// <remarks>The attribute only marks it; see <see cref="ComputedProjections"/> for the name and version.</remarks>
+[Projection("")]
+internal sealed class StateProjection<TState>(StateBuild build, CurrentModel models, Action<DocumentIndexes<TState>>? declare)
     : IDocumentProjection<TState>, IIndexedProjection<TState>, IComputedProjection
     where TState : class
 {
-    public ProjectionId Id => id;
+    public ProjectionId Id => build.Id;
 
     /// <summary>A state can fold the events of its timers, and they count in its version.</summary>
     public EventAudience Audience
@@ -22,8 +22,8 @@ internal class StateProjection<TState>(ProjectionId id, CurrentModel models, Act
             return new(new Lazy<IReadOnlySet<string>>(named))
             {
                 KeepsDocuments = true,
-                Declared = DeclaredEvents.Of(id.Name, models.First.Aggregate(typeof(TState)).Category),
-                Order = OrderRule.Of(GetType()),
+                Declared = DeclaredEvents.Of(Id.Name, models.First.Aggregate(typeof(TState)).Category),
+                Order = new OrderRule(GetType(), build.Order),
             };
         }
     }
@@ -88,9 +88,3 @@ internal class StateProjection<TState>(ProjectionId id, CurrentModel models, Act
         return new(new StreamId($"{aggregate.Category}/{prefix}{key}"), StreamVersion.None, stored.Metadata);
     }
 }
-
-/// <inheritdoc/>
-[Projection("", Atomic = true)]
-internal sealed class AtomicStateProjection<TState>(ProjectionId id, CurrentModel models, Action<DocumentIndexes<TState>>? declare)
-    : StateProjection<TState>(id, models, declare)
-    where TState : class;

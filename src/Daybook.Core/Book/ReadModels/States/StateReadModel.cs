@@ -7,20 +7,22 @@ namespace Daybook;
 
 /// <summary>What a model makes of a <see cref="StateReadModel"/>.</summary>
 /// <param name="Id">Its version changes with everything that decides the content of the documents.</param>
-/// <param name="IsAtomic">Whether it gets whole commands in the book's order. Otherwise each partition comes independently.</param>
-internal readonly record struct StateBuild(ProjectionId Id, bool IsAtomic);
+/// <param name="Order">By command or by partition.</param>
+internal readonly record struct StateBuild(ProjectionId Id, ProjectionOrder Order);
 
 /// <summary>A read model of an aggregate's states, as the application has registered it.</summary>
-internal sealed record StateReadModel(Type State, string Name, bool AsksForAtomic, int Revision)
+internal sealed record StateReadModel(Type State, string Name, ProjectionOrder Order, int Revision)
 {
     private const int LeastVersion = 100_000_000;
     private const uint Versions = 900_000_000;
     private const string OwnProjection = "Write a projection with the members that queries need, and register it with AddProjection";
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no projection can have the name.</exception>
-    public static StateReadModel Of(Type state, string? name, bool asksForAtomic, int revision)
+    public static StateReadModel Of(Type state, string? name, ProjectionOrder order, int revision)
     {
-        var added = new StateReadModel(state, name ?? AggregateModel.CategoryOf(state).Replace('-', '_'), asksForAtomic, revision);
+        var added = new StateReadModel(state, name ?? AggregateModel.CategoryOf(state).Replace('-', '_'), order, revision);
+        if (order is not (ProjectionOrder.Automatic or ProjectionOrder.ByCommand or ProjectionOrder.ByPartition))
+            throw added.Refusal($"it cannot run {order}. Pass ProjectionOrder.ByCommand or ByPartition");
         return ProjectionId.IsName(added.Name) ? added
             : throw added.Refusal($"'{added.Name}' cannot name a projection. Pass a name; {ProjectionId.NameRule} characters");
     }
@@ -32,11 +34,12 @@ internal sealed record StateReadModel(Type State, string Name, bool AsksForAtomi
         var isTagged = aggregate.Tags?.Names(aggregate) == true;
         if (WhyRefused(aggregate, isTagged) is { } why)
             throw Refusal(why);
-        var isAtomic = AsksForAtomic || isTagged; // a tagged event comes with the partition of another aggregate
+        var isByCommand = Order == ProjectionOrder.ByCommand || isTagged; // a tagged event comes with the partition of another aggregate
         var text = string.Create(CultureInfo.InvariantCulture,
-            $"{aggregate.Category} {aggregate.BuiltFold.Written} {aggregate.ShapeFingerprint} {isAtomic} {Revision} ");
+            $"{aggregate.Category} {aggregate.BuiltFold.Written} {aggregate.ShapeFingerprint} {isByCommand} {Revision} ");
         var hash = FoldIdentity.IdOf(text + PropertyCode.Of(State), version: 1);
-        return new(new ProjectionId(Name, LeastVersion + (int)(hash % Versions)), isAtomic);
+        return new(new ProjectionId(Name, LeastVersion + (int)(hash % Versions)),
+            isByCommand ? ProjectionOrder.ByCommand : ProjectionOrder.ByPartition);
     }
 
     public DaybookException Refusal(string causeAndRemedy) =>

@@ -1,6 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
+using Daybook.Projections;
 
 namespace Daybook;
 
@@ -37,7 +38,8 @@ internal sealed class StateRedactions(CurrentModel models, IReadOnlyDictionary<T
         var state = new RedactedState(aggregate, stream);
         try
         {
-            var overlapEnd = build.IsAtomic && Partitions.Map.Count > 1 ? notice.Metadata.Time + s_overlap : DateTimeOffset.MinValue;
+            var isMerged = build.Order == ProjectionOrder.ByCommand && Partitions.Map.Count > 1;
+            var overlapEnd = isMerged ? notice.Metadata.Time + s_overlap : DateTimeOffset.MinValue;
             await FoldAsync(state, aggregate, stream, notice.Position.Offset, overlapEnd, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.IsTransient)

@@ -26,6 +26,4 @@ public sealed record ProjectionBuild(IProjectionWriter Writer)
 
     /// <summary>Whether it runs in a process that does not own the partition.</summary>
     internal bool IsStandIn { get; init; }
-
-    internal bool IsAtomic => Writer is IAtomicWriter { IsAtomic: true };
 }

@@ -60,8 +60,6 @@ internal sealed class ProjectionLeads(Opening<StoredBook> storage, int partition
     private PartitionId LeastUsed(IReadOnlyDictionary<string, EventAudience> known)
     {
         var uses = new (int Known, int Other)[partitions];
-        if (known.Values.Any(audience => audience.Order is { IsAtomic: true }))
-            uses[OrderedSource.First.Value].Known++;
         foreach (var (name, lead) in _stored)
         {
             if (known.ContainsKey(name))

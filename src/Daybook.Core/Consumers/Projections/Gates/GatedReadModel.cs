@@ -5,7 +5,8 @@ using Daybook.Projections.Queries;
 namespace Daybook.Projections;
 
 /// <summary>A sink's read model behind its <see cref="ReadModelGate"/>.</summary>
-internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, ReadModelGate gate) : IQueryableReadModel<TDocument>
+internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, ReadModelGate gate, bool isStale)
+    : IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly IQueryableReadModel<TDocument> _queried =
@@ -21,21 +22,23 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
     public static IReadModel<TDocument> Of(IReadModel<TDocument> model, ReadModelGate gate)
     {
         if (model is not IGatedReadModel gated)
-            return new GatedReadModel<TDocument>(model, gate);
-        gated.Gate = gate.PassAsync;
+            return new GatedReadModel<TDocument>(model, gate, isStale: false);
+        gated.Gate = gate.Current;
         return model;
     }
 
+    public IReadModel<TDocument> AllowStale() => new GatedReadModel<TDocument>(model, gate, isStale: true);
+
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default)
     {
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await PassAsync(cancellationToken).ConfigureAwait(false);
         return await model.GetAsync(key, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<IReadOnlyDictionary<string, TDocument>> GetManyAsync(
         IReadOnlyCollection<string> keys, CancellationToken cancellationToken = default)
     {
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await PassAsync(cancellationToken).ConfigureAwait(false);
         return await model.GetManyAsync(keys, cancellationToken).ConfigureAwait(false);
     }
 
@@ -43,7 +46,7 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
         string? from = null, bool descending = false, int limit = int.MaxValue,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await PassAsync(cancellationToken).ConfigureAwait(false);
         await foreach (var document in model.QueryAsync(from, descending, limit, cancellationToken).ConfigureAwait(false))
             yield return document;
     }
@@ -51,26 +54,28 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
         QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)
     {
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await PassAsync(cancellationToken).ConfigureAwait(false);
         return await _queried.FindAsync(plan, after, limit, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>?> FindAtAsync(
         QueryPlan plan, long offset, int limit, CancellationToken cancellationToken = default)
     {
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await PassAsync(cancellationToken).ConfigureAwait(false);
         return await _queried.FindAtAsync(plan, offset, limit, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default)
     {
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await PassAsync(cancellationToken).ConfigureAwait(false);
         return await _queried.CountAsync(plan, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default)
     {
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await PassAsync(cancellationToken).ConfigureAwait(false);
         return await _queried.SumAsync(plan, property, cancellationToken).ConfigureAwait(false);
     }
+
+    private ValueTask PassAsync(CancellationToken token) => isStale ? gate.PassAsync(token) : gate.Current.ConfirmAsync(token);
 }

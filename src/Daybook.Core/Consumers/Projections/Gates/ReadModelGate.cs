@@ -34,9 +34,13 @@ internal sealed class ReadModelGate
         IsShared = sink is IVersionedSink and ISupervisedSink;
         _judge = new ReadModelJudge(projection, site, IsShared);
         _announcement = new Announcement(s_trusted, _time);
+        Current = new CurrentGate(this, host, site);
     }
 
     public ProjectionId Projection { get; }
+
+    /// <summary>The same gate for reads that must also be current.</summary>
+    public CurrentGate Current { get; }
 
     /// <summary>Null for a sink that reports no checkpoints.</summary>
     public VersionSampler? Sampler { get; }
@@ -44,7 +48,8 @@ internal sealed class ReadModelGate
     /// <summary>Whether all processes of the book use the same sink, so that any of them can fill the read model.</summary>
     public bool IsShared { get; }
 
-    private long Layout => _sink?.Layout ?? 0;
+    /// <inheritdoc cref="IVersionedSink.Layout"/>
+    public long Layout => _sink?.Layout ?? 0;
 
     private bool IsTrusted => _isTrusted && Layout == Interlocked.Read(ref _passedIn) && (Sampler is null
         || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < (Sampler.IsBusy ? s_trustedWhileRenewed : s_trusted));
@@ -108,7 +113,7 @@ internal sealed class ReadModelGate
         Guid? book, VersionSurvey? first, bool isLate, CancellationToken cancellationToken)
     {
         var (began, layout, runs) = (_time.GetTimestamp(), Layout, _host.RunsOf(Projection.Name));
-        if (_host.IsStopped || runs.Values.Any(run => run.Status.Code == ErrorCode.OtherBook))
+        if (_host.IsStopped || runs.Values.Any(run => run.Code == ErrorCode.OtherBook))
             return default; // neither will ever catch up, and both are reported elsewhere
         if (Sampler is null)
             return (_judge.LagOf(runs) ?? (runs.Count > 0 ? Pass(began, layout, isLasting: true) : null), null);
@@ -124,7 +129,7 @@ internal sealed class ReadModelGate
         if (lag is null && !_hasPassed && now is { IsBorrowing: false, HasRival: true } && !_announcement.IsNoticed && !isLate)
             return (s_unnoticed, null);
         _isTrusted &= lag is null;
-        return (lag ?? Pass(began, layout, isLasting: !now.HasRival), first ?? now);
+        return (lag ?? Pass(began, layout, isLasting: now is { HasRival: false, IsBorrowing: false }), first ?? now);
     }
 
     /// <summary>Null if the sink fails. The read then reports that itself, if the failure concerns the documents too.</summary>

@@ -7,7 +7,8 @@ namespace Daybook.Projections;
 internal sealed class ReadModelJudge(ProjectionId projection, ReadModelSite site, bool isShared)
 {
     /// <summary>Judges by the runners of this process alone.</summary>
-    public VersionLag? LagOf(Dictionary<PartitionId, LocalRun> runs) => runs.Count == 0 && (site.IsSpread || !site.ExpectsBook())
+    public VersionLag? LagOf(Dictionary<PartitionId, ProjectionStatus> runs) =>
+        runs.Count == 0 && (site.IsSpread || !site.ExpectsBook())
         ? null
         : VersionLag.WorstOf(PartitionsOf(runs, null).Select(each => new VersionPosition(each, null, runs.GetValueOrDefault(each)).Lag()));
 
@@ -16,7 +17,8 @@ internal sealed class ReadModelJudge(ProjectionId projection, ReadModelSite site
     /// <param name="now">The latest survey.</param>
     /// <param name="others">The survey from which the other versions count. A later one would make the target move.</param>
     /// <param name="isFirst">Whether this process has not read it yet.</param>
-    public VersionLag? LagOf(Dictionary<PartitionId, LocalRun> runs, VersionSurvey now, VersionSurvey others, bool isFirst) =>
+    public VersionLag? LagOf(
+        Dictionary<PartitionId, ProjectionStatus> runs, VersionSurvey now, VersionSurvey others, bool isFirst) =>
         VersionLag.WorstOf(PartitionsOf(runs, now).Select(each => new VersionPosition(each, now.OwnOn(each), runs.GetValueOrDefault(each))
             .Lag(others, isFirst, site.Vacancies?.Find(projection.Name, each))));
 
@@ -27,7 +29,7 @@ internal sealed class ReadModelJudge(ProjectionId projection, ReadModelSite site
         select new VersionLag(LagKind.Filling, partition, "is being built, and its previous version was never complete.", null));
 
     /// <summary>A silo with a sink of its own has the documents of its own partitions only.</summary>
-    private IEnumerable<PartitionId> PartitionsOf(Dictionary<PartitionId, LocalRun> runs, VersionSurvey? survey) =>
+    private IEnumerable<PartitionId> PartitionsOf(Dictionary<PartitionId, ProjectionStatus> runs, VersionSurvey? survey) =>
         site.IsSpread && !isShared && runs.Count > 0
             ? runs.Keys
             : Enumerable.Range(0, site.Partitions() ?? survey?.Partitions ?? 0).Select(number => new PartitionId(number));

@@ -5,6 +5,18 @@ namespace Daybook.Projections;
 /// <param name="IsSpread">Whether several processes own partitions at the same time.</param>
 internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
 {
+    /// <summary>The place of a host without a book.</summary>
+    public static ReadModelSite None { get; } = new(static () => null, IsSpread: true);
+
+    /// <summary>Returns the read index of this process. A client has one once it has connected.</summary>
+    public Func<ReadIndex> Index { get; init; } = static () => throw new DaybookException(ErrorCode.Unavailable, "No book is open.");
+
+    /// <summary>Returns the id of the book; null while it is not known, and in a client.</summary>
+    public Func<Guid?> Book { get; init; } = static () => null;
+
+    /// <summary>How long a query waits to be current, see <see cref="DaybookOptions.RequestTimeout"/>.</summary>
+    public TimeSpan RequestTimeout { get; init; }
+
     /// <summary>Returns whether a version may continue a build that an earlier release began in another order.</summary>
     public Func<ProjectionId, CancellationToken, ValueTask<bool>> KeepsOrder { get; init; } = static (_, _) => new(false);
 

@@ -1,14 +1,5 @@
 namespace Daybook.Projections;
 
-/// <summary>The runner of a projection's current build on a partition, in this process.</summary>
-/// <param name="Status">Its status.</param>
-/// <param name="TakenOverAt">The end of the journal when this process became its owner; null if another process owns it.</param>
-internal sealed record LocalRun(ProjectionStatus Status, JournalOffset? TakenOverAt)
-{
-    /// <inheritdoc cref="AttachedBuild.IsRefilling"/>
-    public bool IsRefilling { get; init; }
-}
-
 /// <summary>How far a version is from being readable, from the least to the most.</summary>
 internal enum LagKind
 {
@@ -42,12 +33,12 @@ internal sealed record VersionLag(LagKind Kind, PartitionId Partition, string Re
 /// <summary>What is known about one version on one partition, and the rule that decides whether it may be read.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="stored">Its checkpoint in the sink; null if there is none.</param>
-/// <param name="run">Its runner; null if it has none in this process.</param>
-internal readonly struct VersionPosition(PartitionId partition, VersionCheckpoint? stored, LocalRun? run)
+/// <param name="run">Its status in this process; null if it has none here.</param>
+internal readonly struct VersionPosition(PartitionId partition, VersionCheckpoint? stored, ProjectionStatus? run)
 {
-    private ProjectionState? State => run?.Status.State ?? stored?.State;
+    private ProjectionState? State => run?.State ?? stored?.State;
 
-    private JournalOffset At => new(Math.Max(stored?.Next.Value ?? 0, run?.Status.Checkpoint.Value ?? 0));
+    private JournalOffset At => new(Math.Max(stored?.Next.Value ?? 0, run?.Checkpoint.Value ?? 0));
 
     /// <summary>Whether it is at the end of the journal, or at least has everything that earlier owners wrote.</summary>
     private bool IsFollowing => State == ProjectionState.Running || At >= run?.TakenOverAt;
@@ -58,7 +49,7 @@ internal readonly struct VersionPosition(PartitionId partition, VersionCheckpoin
 
     /// <summary>Whether the sink has lost the read model, so that the runner's state says nothing about it.</summary>
     private bool IsLost => stored?.IsMissing == true
-        || (stored?.HasCaughtUp != true && (run?.IsRefilling == true || (stored?.Next ?? default) < run?.Status.Checkpoint));
+        || (stored?.HasCaughtUp != true && (run?.IsRefilling == true || (stored?.Next ?? default) < run?.Checkpoint));
 
     /// <summary>The rule for a sink that reports no checkpoints. It cannot tell whether a failing read model was complete once.</summary>
     public VersionLag? Lag() =>
@@ -84,7 +75,7 @@ internal readonly struct VersionPosition(PartitionId partition, VersionCheckpoin
 
     private VersionLag Behind(string what, JournalOffset? needed, LagKind usual = LagKind.Filling)
     {
-        var error = (run is null ? stored?.Error : run.Status.Error)?.TrimEnd('.');
+        var error = (run is null ? stored?.Error : run.Error)?.TrimEnd('.');
         var (kind, detail) = State switch
         {
             ProjectionState.Parked => (LagKind.Parked, $"It is parked at offset {At} of partition {partition}: {error}"),

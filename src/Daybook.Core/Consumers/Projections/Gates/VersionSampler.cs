@@ -5,6 +5,8 @@ namespace Daybook.Projections;
 /// <summary>Surveys the versions of one projection. Concurrent callers share one query. Safe for many threads.</summary>
 internal sealed class VersionSampler(IVersionedSink sink, ProjectionId projection, Scheduler scheduler, TimeProvider time)
 {
+    private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(1);
+
     private readonly AsyncLock _turn = new(scheduler);
     private volatile Sample? _last;
     private long _begun;
@@ -12,6 +14,9 @@ internal sealed class VersionSampler(IVersionedSink sink, ProjectionId projectio
 
     /// <summary>Whether a query is in flight.</summary>
     public bool IsBusy => _isBusy;
+
+    /// <summary>Null before the first survey.</summary>
+    public VersionSurvey? Last => _last?.Survey;
 
     /// <summary>A survey that began after this call did.</summary>
     /// <exception cref="DaybookException">The sink cannot be read.</exception>
@@ -36,13 +41,10 @@ internal sealed class VersionSampler(IVersionedSink sink, ProjectionId projectio
         }
     }
 
-    /// <summary>A survey that is at most so old.</summary>
+    /// <summary>A survey that is at most a second old.</summary>
     /// <exception cref="DaybookException">The sink cannot be read.</exception>
-    public ValueTask<VersionSurvey> RecentAsync(TimeSpan maxAge, CancellationToken cancellationToken) =>
-        Within(maxAge) is { } survey ? new(survey) : NowAsync(cancellationToken);
-
-    /// <summary>The last survey, if it is at most so old.</summary>
-    public VersionSurvey? Within(TimeSpan maxAge) => _last is { } last && time.GetElapsedTime(last.Began) < maxAge ? last.Survey : null;
+    public ValueTask<VersionSurvey> RecentAsync(CancellationToken cancellationToken) =>
+        _last is { } last && time.GetElapsedTime(last.Began) < s_recent ? new(last.Survey) : NowAsync(cancellationToken);
 
     private sealed record Sample(VersionSurvey Survey, long Number, long Began);
 }

@@ -8,7 +8,7 @@ namespace Daybook.Projections.Memory;
 /// <summary>Applies events to one projection's read model, which it keeps in memory and lets you query.</summary>
 /// <remarks>It is the reference implementation for other read model stores.</remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedWriter, IQueryableReadModel<TDocument>
+public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly Lock _lock = new();
@@ -18,7 +18,7 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedW
     private readonly Dictionary<PartitionId, int> _skipped = [];
     private ImmutableSortedDictionary<string, TDocument> _documents =
         ImmutableSortedDictionary.Create<string, TDocument>(CodePointOrder.Instance);
-    private string _position = "";
+    private string? _position;
 
     /// <summary>Creates a writer that keeps the given projection's read model in memory, starting with no documents.</summary>
     /// <exception cref="DaybookException">The class has no valid <see cref="ProjectionAttribute"/>,
@@ -31,21 +31,17 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedW
         _form = new(DocumentJson.Own(json ?? DocumentJson.Default));
         _ = QueryIndex.Of(projection, _form.Json); // rejects what the other sinks cannot index
         Projection = ProjectionId.Of(projection.GetType());
-        IsAtomic = ProjectionAttribute.IsAtomic(projection.GetType());
         _fold = new DocumentFold<TDocument>(Projection, projection, _form);
     }
 
     /// <inheritdoc/>
     public ProjectionId Projection { get; }
 
-    /// <inheritdoc/>
-    public bool IsAtomic { get; }
-
     JsonSerializerOptions IQueryableReadModel<TDocument>.Json => _form.Json;
 
-    bool IOrderedWriter.IsShared => IsShared;
+    bool IAtomicWriter.IsShared => IsShared;
 
-    /// <inheritdoc cref="IOrderedWriter.IsShared"/>
+    /// <inheritdoc cref="IAtomicWriter.IsShared"/>
     internal bool IsShared { get; init; }
 
     private CheckpointRules Rules => new(Projection);
@@ -87,29 +83,28 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedW
         return ValueTask.CompletedTask;
     }
 
-    ValueTask<bool> IOrderedWriter.ChooseOrderAsync(
-        PartitionId partition, Epoch epoch, bool wantsOrder, CancellationToken cancellationToken)
+    ValueTask<string?> IAtomicWriter.ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start,
+        CancellationToken cancellationToken)
     {
         lock (_lock)
         {
-            if (_position.Length == 0 && _checkpoints.Count == 0 && wantsOrder)
-                _position = IOrderedWriter.Start;
-            else if (_position.Length == 0)
+            _position ??= _checkpoints.Count == 0 ? start : null;
+            if (_position is null)
                 _checkpoints.TryAdd(partition, (epoch, default));
-            return ValueTask.FromResult(IOrderedWriter.IsOrdered(_position));
+            return ValueTask.FromResult(_position);
         }
     }
 
-    ValueTask<string?> IOrderedWriter.ReadCurrentPositionAsync(CancellationToken cancellationToken)
+    ValueTask<string?> IAtomicWriter.ReadCurrentPositionAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
-            return ValueTask.FromResult(_checkpoints.Keys.Any(partition => partition.Value > 0) ? _position : null);
+            return ValueTask.FromResult(_checkpoints.Keys.Any(partition => partition.Value > 0) ? _position ?? "" : null);
     }
 
     ValueTask<string> IAtomicWriter.ReadPositionAsync(CancellationToken cancellationToken)
     {
         lock (_lock)
-            return ValueTask.FromResult(_position);
+            return ValueTask.FromResult(_position ?? "");
     }
 
     ValueTask IAtomicWriter.ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken)
@@ -119,7 +114,7 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IOrderedW
         var whole = batch.Whole;
         lock (_lock)
         {
-            batch.Check(Projection, _checkpoints.GetValueOrDefault(whole.Partition).Epoch, _position);
+            batch.Check(Projection, _checkpoints.GetValueOrDefault(whole.Partition).Epoch, _position ?? "");
             Fold(whole, default);
             foreach (var moved in batch.Checkpoints)
                 _checkpoints[moved.Partition] = (moved.Epoch, moved.Next);

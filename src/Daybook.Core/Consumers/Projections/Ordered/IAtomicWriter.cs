@@ -3,22 +3,37 @@ using System.Diagnostics.CodeAnalysis;
 namespace Daybook.Projections;
 
 /// <summary>
-/// Writes all events of a transaction to a read model in one commit, even if they span partitions. A read model store implements it to
-/// support projections that set <see cref="ProjectionAttribute.Atomic"/>.
+/// Writes the events of all partitions to a read model in the book's order, with whole commands in each commit. A read model store
+/// implements it to support projections that do not set <see cref="ProjectionOrder.ByPartition"/>.
 /// </summary>
 /// <remarks>One runner claims every partition of such a projection with the same epoch, partition 0 first.</remarks>
 public interface IAtomicWriter : IProjectionWriter
 {
-    /// <summary>Whether the projection applies all events of a transaction together, even across partitions.</summary>
-    /// <remarks>
-    /// <see cref="IProjectionWriter.StartAsync"/> must fail with <see cref="ErrorCode.InvalidArgument"/> if the stored read model was
-    /// written in the other way.
-    /// </remarks>
-    bool IsAtomic { get; }
+    /// <summary>Whether all processes of the book write to the same read model, as on a database server. Default true.</summary>
+    bool IsShared => true;
+
+    /// <summary>
+    /// Finds out whether the read model has one position for all partitions. The first call for a new read model decides that for all
+    /// processes, in one transaction: it saves <paramref name="start"/> as the position, or else claims the partition.
+    /// </summary>
+    /// <param name="partition">A partition that the caller owns.</param>
+    /// <param name="epoch">The epoch of its owner.</param>
+    /// <param name="start">The position of a new read model; null if it is to be written by partition.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The saved position; null if the read model is written by partition.</returns>
+    ValueTask<string?> ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Reads the position of the read model that queries use, which may be another copy than this one. A book compares it with the
+    /// projection's order at startup. By default, it returns this copy's position, or null if that is empty.
+    /// </summary>
+    /// <returns>Empty if the read model is written by partition; null if that is not decided, or the book has only one.</returns>
+    async ValueTask<string?> ReadCurrentPositionAsync(CancellationToken cancellationToken = default) =>
+        await ReadPositionAsync(cancellationToken).ConfigureAwait(false) is [_, ..] position ? position : null;
 
     /// <summary>
     /// Reads the projection's saved progress, so that it can resume after the last batch of events that it applied. Returns that batch's
-    /// <c>Position</c> string, or an empty string if there is none.
+    /// <c>Position</c> string, or else the one that <see cref="ChooseOrderAsync"/> has saved, or else an empty string.
     /// </summary>
     /// <remarks>It is called after all partitions are claimed.</remarks>
     ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default);
@@ -50,8 +65,7 @@ public interface IAtomicWriter : IProjectionWriter
 /// contain no events.
 /// </param>
 /// <param name="From">
-/// An opaque string that marks the projection's progress before this batch. It must equal the string saved with the previous batch, and is
-/// empty for the first.
+/// An opaque string that marks the projection's progress before this batch. It must equal the saved position.
 /// </param>
 /// <param name="Position">
 /// An opaque ASCII string, of any length, that marks the projection's progress after this batch. Save it with the read model's changes.

@@ -8,11 +8,11 @@ namespace Daybook.Projections;
 /// <param name="Seen">At least the number of every record that the build has passed; the default value if that is not known.</param>
 internal sealed record OrderMark(ProjectionOrder View, bool HasLeft = false, SequenceNumber Seen = default)
 {
-    /// <summary>Splits a stored text. An atomic projection has no mark, and a build without a batch has neither part.</summary>
+    /// <summary>Splits a stored text. The mark may be missing, and a build without a batch has neither part.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is damaged.</exception>
     public static (OrderMark? Mark, TransactionPosition? Position) Parse(string text)
     {
-        if (text is "" or IOrderedWriter.Start)
+        if (text is "" or StoredOrder.Start)
             return default;
         if (text.Split(':') is [['o', ('c' or 'r' or 'x') and var view, .. var seen], var position]
             && seen.Split('.') is [var high, var low] && int.TryParse(high, CultureInfo.InvariantCulture, out var era)
@@ -25,5 +25,5 @@ internal sealed record OrderMark(ProjectionOrder View, bool HasLeft = false, Seq
     }
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
-        $"{(HasLeft ? IOrderedWriter.Left : View == ProjectionOrder.ByCommand ? "oc" : "or")}{Seen.Era}.{Seen.Ticks}:");
+        $"{(HasLeft ? StoredOrder.Left : View == ProjectionOrder.ByCommand ? "oc" : "or")}{Seen.Era}.{Seen.Ticks}:");
 }

@@ -8,9 +8,9 @@ namespace Daybook.Projections;
 /// <param name="writer">The build.</param>
 /// <param name="source">The journals.</param>
 /// <param name="record">Stores the acceptance.</param>
-/// <param name="handle">Knows the lead partition.</param>
+/// <param name="order">Knows the lead partition; null if there is none.</param>
 internal sealed class OrderReport(
-    OrderRule rule, IProjectionWriter writer, OrderedSource source, IncompleteRecord record, BuildHandle handle)
+    OrderRule rule, IProjectionWriter writer, OrderedSource source, IncompleteRecord record, BuildOrder? order)
 {
     // False until the record was read, so that an accepted build is not reported during its start.
     private volatile bool _isUnaccepted;
@@ -56,7 +56,8 @@ internal sealed class OrderReport(
     }
 
     private bool LacksOrder(ProjectionStatus status) =>
-        source.Count > 1 && status.Partition == handle.LeadPartition && !rule.IsMetBy(status.Order, status.HasLeftOrder);
+        source.Count > 1 && status.Partition == (order?.Lead?.Partition ?? default)
+        && !rule.IsMetBy(status.Order, status.HasLeftOrder);
 
     private string? ReasonOf(ProjectionStatus status)
     {

@@ -8,17 +8,18 @@ internal sealed class OrderRule
 {
     private readonly ProjectionOrder _declared;
 
-    private OrderRule(Type projection, ProjectionOrder declared)
+    public OrderRule(Type projection, ProjectionOrder declared)
     {
         Class = projection;
-        IsAtomic = ProjectionAttribute.IsAtomic(projection);
-        _declared = IsAtomic ? ProjectionOrder.ByCommand : declared;
+        HasLookups = DocumentLookups.AreUsedBy(projection);
+        _declared = HasLookups ? ProjectionOrder.ByCommand : declared;
         FoldsConcurrently = TypeReflection.IsSupported && !HasFields(projection);
     }
 
     public Type Class { get; }
 
-    public bool IsAtomic { get; }
+    /// <summary>Whether it reads other documents while it folds, which needs the order by command.</summary>
+    public bool HasLookups { get; }
 
     /// <summary>Whether an ordered build folds different documents at the same time. A field or a service may rely on one call at a time.
     /// </summary>
@@ -38,7 +39,7 @@ internal sealed class OrderRule
     public bool StopsAsAWhole => WantsMerge;
 
     /// <summary>Why it wants that order.</summary>
-    public string Reason => IsAtomic ? "The projection is atomic." : IsDefault ? "It is the default." : "The projection declares it.";
+    public string Reason => HasLookups ? "The projection has lookups." : IsDefault ? "It is the default." : "The projection declares it.";
 
     /// <summary>Null for anything but a projection.</summary>
     public static OrderRule? Of(MemberInfo reader) =>
@@ -47,9 +48,8 @@ internal sealed class OrderRule
     /// <summary>Why a sink cannot hold an ordered build; null if it can.</summary>
     public static string? ObstacleOf(IProjectionWriter writer, bool isSpread) => writer switch
     {
-        IAtomicWriter { IsAtomic: true } => null,
-        not IOrderedWriter => "Its sink cannot store one position for all partitions.",
-        IOrderedWriter { IsShared: false } when isSpread => "Its sink is local to one of several owners.",
+        not IAtomicWriter => "Its sink cannot store one position for all partitions.",
+        IAtomicWriter { IsShared: false } when isSpread => "Its sink is local to one of several owners.",
         _ => null,
     };
 

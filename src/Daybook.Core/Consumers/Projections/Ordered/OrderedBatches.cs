@@ -20,21 +20,24 @@ internal sealed class OrderedBatches : BatchSource
     private readonly ProjectionRunnerContext _context;
     private readonly BuildLimit? _limit;
     private readonly OrderedHeads _heads;
-    private readonly OrderedStatus _status;
-    private readonly BuildOrder? _order;
+    private readonly BuildOrder _order;
     private readonly ParkedPartitions? _parked;
     private readonly IPartRunner? _foldRunner;
     private volatile OrderedReader? _reader;
     private volatile MergedBatch? _batch;
+    private volatile OrderedCheckpoint _stored;
+    private volatile OrderMark? _mark; // its view; null before the first claim, and if it stores none
+    private volatile bool _wasResumed;
+    private int[] _skipped = [];
     private bool _seeksCommit; // a participant's event has failed, and parks at the record that commits it
     private bool _deviates; // it reads by record, to pass a parked partition or to find that commit
 
     /// <param name="setup">What is run.</param>
     /// <param name="lead">The feed of the partition whose owner runs it.</param>
     /// <param name="source">The journals.</param>
-    /// <param name="order">Chooses the view. Null for an atomic projection, which runs by command and stores no view.</param>
+    /// <param name="order">Chooses the view.</param>
     /// <param name="parked">Null if the build stops as a whole.</param>
-    internal OrderedBatches(RunnerSetup setup, PartitionFeed lead, OrderedSource source, BuildOrder? order, ParkedPartitions? parked)
+    internal OrderedBatches(RunnerSetup setup, PartitionFeed lead, OrderedSource source, BuildOrder order, ParkedPartitions? parked)
         : base(setup)
     {
         _writer = (IAtomicWriter)setup.Writer;
@@ -43,12 +46,11 @@ internal sealed class OrderedBatches : BatchSource
         _context = setup.Context;
         _order = order;
         _parked = parked;
-        var foldsConcurrently = EventAudience.In(_context, _writer.Projection.Name).Order is { FoldsConcurrently: true };
-        _foldRunner = foldsConcurrently ? _context.PartRunner : null;
+        _stored = new OrderedCheckpoint(source.Count);
+        _foldRunner = order.Rule.FoldsConcurrently ? _context.PartRunner : null;
         _limit = setup.Build.Feed is { } bound ? new BuildLimit(bound, source.Partitions, Epoch) : null;
         _heads = new OrderedHeads(source, _limit);
-        Status = new RunnerStatus(this, lead) { Progress = () => _status!.Changes };
-        _status = new OrderedStatus(Status, source, _heads, _context) { Rule = order?.Rule, Parked = parked };
+        Status = new RunnerStatus(this, lead);
     }
 
     public override RunnerStatus Status { get; }
@@ -59,43 +61,56 @@ internal sealed class OrderedBatches : BatchSource
 
     public override bool HasBatch => SharesRounds && Behind > 0;
 
-    public override long Behind => Math.Max(_heads.Behind(_batch?.Next ?? _status.Checkpoint), HasRemoteInput ? 1 : 0);
+    public override long Behind => Math.Max(_heads.Behind(_batch?.Next ?? _stored), HasRemoteInput ? 1 : 0);
 
     private bool HasRemoteInput => _source.IsSpread && _reader is { HasInput: true };
 
-    public override long Unapplied => _heads.Behind(Status.Passed as OrderedCheckpoint ?? _status.Checkpoint);
+    public override long Unapplied => _heads.Behind(Status.Passed as OrderedCheckpoint ?? _stored);
 
     public override bool WasCut => _reader is { WasCut: true };
 
     public override IReadOnlyList<ProjectedEvent>? Passable =>
         !_deviates && _batch is { LacksEvents: false, Decoded: { Skipped.Count: 0, Poison: null } decoded } ? decoded.Events : null;
 
-    public override IEnumerable<ProjectionStatus> Statuses => _status.OfPartitions(Stall);
+    public override IEnumerable<ProjectionStatus> Statuses => Now is var now ? _source.Partitions.Select(each => RowOf(now, each)) : [];
+
+    public override IProjectionCheckpoint Stored => _stored;
+
+    public override IReadOnlyDictionary<PartitionId, DaybookException>? ParkedErrors => _parked?.All is { Count: > 0 } parked
+        ? parked.ToDictionary(
+            each => each.Recorded.Position.Partition, each => RunnerErrors.Halted(StatusOf(each.Recorded.Position.Partition), each))
+        : null;
 
     /// <summary>Whether a command is shown as a whole as soon as its own record is.</summary>
-    public bool HasWholeCommands => _order is null || _status.Mark is { View: ProjectionOrder.ByCommand };
+    public bool HasWholeCommands => _order.IsUnmarked || _mark is { View: ProjectionOrder.ByCommand };
 
-    private bool SharesRounds => !_writer.IsAtomic;
+    /// <summary>Lookups read documents in the middle of a batch, so they need a transaction of their own.</summary>
+    private bool SharesRounds => !_order.Rule.HasLookups;
 
-    private TransactionWait? Stall => _limit is null ? _reader?.Stall : null;
-
-    public ProjectionStatus StatusOf(PartitionId partition) => _status.Of([partition], Stall).Single();
-
-    public override JournalOffset? GuardedOffsetOf(Position position) =>
-        _status.Checkpoint is var at && at.Covers(position) ? at.Sum.Plus(-1) : null;
-
-    public override Task WaitAsync(Position position, bool untilReleased, CancellationToken cancellationToken) =>
-        _status.WaitAsync(at => at.Covers(position, untilReleased) || ThrowIfParked(position.Partition), cancellationToken);
-
-    /// <inheritdoc cref="BuildWaits.AnyShownAsync"/>
-    public async Task<bool[]> WaitForAnyAsync(IReadOnlyList<Position> outcomes, CancellationToken cancellationToken)
+    /// <summary>The <see cref="RunnerStatus"/> counts in sums of offsets.</summary>
+    private BuildStatus Now
     {
-        var reached = await _status.WaitAsync(
-            at => outcomes.Any(outcome => at.Covers(outcome) || ThrowIfParked(outcome.Partition)), cancellationToken).ConfigureAwait(false);
-        return [.. outcomes.Select(reached.Covers)];
+        get
+        {
+            var published = Status.Published.Checkpoint;
+            var whole = Stalled(Status.Current) with { Order = _order.Wanted };
+            var position = whole.Checkpoint < published ? null : Status.Passed ?? _stored;
+            return new(whole, position, _mark) { Skipped = _skipped, Parked = _parked };
+        }
     }
 
-    public override void Resume(Position? skip) => _status.Resume(skip);
+    public ProjectionStatus StatusOf(PartitionId partition) => RowOf(Now, partition);
+
+    /// <summary>All partitions are parked together, so a caller may retry each of them: only the first call finds it parked.</summary>
+    public override void Resume(Position? skip)
+    {
+        var status = Status.Published;
+        if (skip is { } position && status.ParkedAt?.Position != position)
+            throw RunnerErrors.Refused(status, $"is not parked at an event at {position}");
+        if (status.State == ProjectionState.Parked || !_wasResumed)
+            Status.Resume(skip?.Offset);
+        _wasResumed = true;
+    }
 
     public override Exception CauseOf(Exception error) => _lead.Stopped ?? error;
 
@@ -109,9 +124,9 @@ internal sealed class OrderedBatches : BatchSource
         var claim = new OrderedClaim(Setup, _lead, _source, _heads);
         var (at, skipped) = await claim.ClaimAsync(stop).ConfigureAwait(false);
         var rules = await RulesAtAsync(at, stop).ConfigureAwait(false);
-        _status.Skipped = skipped;
+        _skipped = skipped;
         _heads.Parked = rules.Parked;
-        _status.Checkpoint = at;
+        _stored = at;
         var ranges = EventAudience.In(_context, _writer.Projection.Name).Ranges;
         var merge = await claim.OpenAsync(at, rules with { Limit = _limit, Ranges = ranges }, stop).ConfigureAwait(false);
         _reader = new OrderedReader(merge, _writer.Projection.Name, _heads, _parked?.CopySkips() ?? Setup.Machine.CopySkips(), _context)
@@ -175,7 +190,7 @@ internal sealed class OrderedBatches : BatchSource
                 poison = earlier;
             }
         }
-        parked.NotePassed(_status.Checkpoint);
+        parked.NotePassed(_stored);
         if (poison is null)
             return new RunnerInput.Applied();
         if (!_context.TryExcuse(_writer.Projection.Name, poison.Recorded, poison))
@@ -190,9 +205,9 @@ internal sealed class OrderedBatches : BatchSource
     /// <summary>How to merge from a stored checkpoint on.</summary>
     private async ValueTask<MergeRules> RulesAtAsync(OrderedCheckpoint stored, CancellationToken stop)
     {
-        if (_order is null)
-            return new MergeRules { IsSequenced = true };
-        _status.Mark = stored.Mark ?? new OrderMark(await _order.FirstViewAsync(Setup.Build, stop).ConfigureAwait(false));
+        _mark = _order.IsUnmarked
+            ? null
+            : stored.Mark ?? new OrderMark(await _order.FirstViewAsync(Setup.Build, stop).ConfigureAwait(false));
         var left = _parked?.Partitions ?? [];
         _deviates = _seeksCommit || left.Count > 0;
         _order.NoteClaimed();
@@ -200,7 +215,7 @@ internal sealed class OrderedBatches : BatchSource
         return new MergeRules
         {
             IsByRecord = _deviates || !HasWholeCommands, IsSequenced = true, Parked = left,
-            Selects = audience.Declared is null || Setup.Build.Feed is not null ? null : audience.MayGet,
+            Selects = audience.Declared is null || Setup.Build.Feed is not null || _order.IsUnmarked ? null : audience.MayGet,
         };
     }
 
@@ -208,15 +223,15 @@ internal sealed class OrderedBatches : BatchSource
     {
         if (merged.LacksEvents)
             await AllowPartsAsync(merged, stop).ConfigureAwait(false);
-        var leaves = _deviates && !_status.Mark!.HasLeft && merged.DependsOnView;
+        var leaves = _deviates && !_mark!.HasLeft && merged.DependsOnView;
         if (leaves && Setup.Order is { } report)
             await report.NoteLeavingAsync(stop).ConfigureAwait(false);
-        var mark = leaves ? new OrderMark(ProjectionOrder.ByRecord, HasLeft: true) : _status.Mark;
+        var mark = leaves ? new OrderMark(ProjectionOrder.ByRecord, HasLeft: true) : _mark;
         var next = mark is null ? merged.Next : new OrderedCheckpoint(merged.Next.Position!)
         {
             Mark = mark with { Seen = _source.Stored is null ? _source.Router!.Clock.Now : default },
         };
-        var batch = _status.Checkpoint.To(next, Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
+        var batch = _stored.To(next, Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
         if (mark is { View: ProjectionOrder.ByRecord })
             batch = batch with { Whole = batch.Whole with { NeedsSplitting = true } };
         if (_foldRunner is not null)
@@ -226,17 +241,29 @@ internal sealed class OrderedBatches : BatchSource
             _context.Scheduler, () => member is null ? _writer.ApplyAsync(batch, stop) : member.ApplyAsync(batch, stop)))
             .ConfigureAwait(false);
         foreach (var skipped in merged.Decoded.Skipped)
-            _status.Skipped[skipped.Position.Partition.Value]++;
-        _status.Mark = mark; // before a wait can see the checkpoint
-        _status.Checkpoint = next;
+            _skipped[skipped.Position.Partition.Value]++;
+        _mark = mark; // before a wait can see the checkpoint
+        _stored = next;
         _batch = null;
         _reader!.Release();
         if (leaves)
             _context.Logger.LeftOrder(_writer.Projection.Label);
     }
 
-    private bool ThrowIfParked(PartitionId partition) =>
-        _parked?.Find(partition) is { } poison ? throw RunnerErrors.Halted(_parked.Describe(StatusOf(partition), poison), poison) : false;
+    private ProjectionStatus RowOf(BuildStatus status, PartitionId partition) =>
+        status.On(partition, _parked?.Find(partition) is null ? _heads.Of(partition) : _heads.EndOf(partition));
+
+    private ProjectionStatus Stalled(ProjectionStatus status) =>
+        _limit is null && _reader?.Stall is { } stall && status.State is ProjectionState.Running or ProjectionState.CatchingUp
+        && _context.Time.GetUtcNow() - stall.Since is var waited && waited > StallWatch.Usual
+            ? status with
+            {
+                State = ProjectionState.Retrying,
+                Error = stall.Reason,
+                Code = ErrorCode.Unavailable,
+                IsOverdue = waited > _context.Options.OverdueAfter,
+            }
+            : status;
 
     private async Task TakeAsync(CancellationToken wait) => _batch = await _reader!.ReadAsync(wait).ConfigureAwait(false);
 
@@ -255,7 +282,7 @@ internal sealed class OrderedBatches : BatchSource
     private async ValueTask AllowPartsAsync(MergedBatch batch, CancellationToken stop)
     {
         var completeness = Setup.Completeness;
-        if (_writer.IsAtomic && batch.HasSplit
+        if (HasWholeCommands && batch.HasSplit
             && (completeness is null || !await completeness.IsAcceptedAsync(stop).ConfigureAwait(false)))
             throw new DaybookException(ErrorCode.Truncated,
                 "A transaction can be applied only in parts, because re-partitioning placed its records too far apart. No event is lost, " +

@@ -28,7 +28,7 @@ internal sealed class OrderedCheckpoint : IProjectionCheckpoint
     /// <summary>The position as the sink stores it.</summary>
     public string Text => _text ??= $"{Mark}{Position}";
 
-    /// <summary>Null for an atomic projection, and before the first batch.</summary>
+    /// <summary>Null before the first batch, and for a build that <see cref="BuildOrder.IsUnmarked"/>.</summary>
     public OrderMark? Mark { get; init; }
 
     /// <inheritdoc cref="OrderMark.Parse"/>
@@ -40,6 +40,9 @@ internal sealed class OrderedCheckpoint : IProjectionCheckpoint
 
     public JournalOffset Sum { get; }
 
+    /// <summary>Its offsets by partition. They must not be changed.</summary>
+    public JournalOffset[] Offsets => _offsets;
+
     public JournalOffset this[PartitionId partition] => _offsets[partition.Value];
 
     /// <summary>Whether the read model has the whole transaction that a record commits.</summary>
@@ -47,9 +50,7 @@ internal sealed class OrderedCheckpoint : IProjectionCheckpoint
         ? position.Offset < this[position.Partition]
         : position.Offset.Value < 0 || Position?.Covers(position) == true;
 
-    /// <summary>With <paramref name="isReleased"/>, whether the projection can continue without the record and all before it.</summary>
-    public bool Covers(Position position, bool isReleased) =>
-        !isReleased ? Covers(position) : position.Offset < (Position?.LowestOf(position.Partition) ?? default);
+    public bool HasReleased(Position position) => position.Offset < (Position?.LowestOf(position.Partition) ?? default);
 
     /// <summary>Whether it has passed these offsets, one for each partition.</summary>
     public bool Reaches(JournalOffset[] ends)

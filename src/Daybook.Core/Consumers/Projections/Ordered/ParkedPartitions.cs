@@ -21,6 +21,8 @@ internal sealed class ParkedPartitions(IProjectionWriter writer, Epoch epoch, Pr
 
     public IReadOnlyCollection<PartitionId> Partitions => [.. _parked.Keys];
 
+    public IReadOnlyCollection<PoisonEventException> All => [.. _parked.Select(each => each.Value.Poison)];
+
     public PoisonEventException? Find(PartitionId partition) => _parked.GetValueOrDefault(partition).Poison;
 
     public Func<RecordedEvent, bool> CopySkips() => _skips.Keys.ToHashSet() is { Count: > 0 } skips

@@ -28,7 +28,7 @@ internal sealed class CheckpointGuard(
     private long _appliedIn; // the closed rounds at the end of the last batch; 0 while the checkpoint is in doubt
     private int _rollbacks;
 
-    /// <summary>The stored checkpoints whose sum is the runner's. Only an atomic projection has several.</summary>
+    /// <summary>The stored checkpoints whose sum is the runner's. An ordered build has one for each partition.</summary>
     public IReadOnlyList<CheckpointKey> Keys { get; init; } = [new(writer.Projection, writer.Build, feed.Partition)];
 
     /// <summary>How often the runner has gone back.</summary>

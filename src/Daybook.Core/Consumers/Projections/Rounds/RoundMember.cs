@@ -4,7 +4,8 @@ namespace Daybook.Projections;
 
 /// <summary>
 /// Times the reads and writes of a runner that has caught up. While the journals are busy, it reads once per tick. It passes over batches
-/// that change nothing, and stores their checkpoint with the next one that does, or at the next flush. A waiting caller ends both delays.
+/// that change nothing, and stores their checkpoint with the next one that does, or at the next flush. A waiting caller ends both delays,
+/// but a query only the first.
 /// </summary>
 internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroupedWriter writer) : IDisposable
 {
@@ -45,7 +46,7 @@ internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroup
     private bool MustRead => IsUrgent || !HasAnswered(Volatile.Read(ref _called));
 
     /// <summary>Readers are switched to another build only when its stored checkpoints are level, so those must not lag.</summary>
-    private bool MustStore => IsUrgent || source.Setup.Build is not { IsCurrent: true, Pace: null };
+    private bool MustStore => IsFlushDue || source.Status.NeedsStore || source.Setup.Build is not { IsCurrent: true, Pace: null };
 
     /// <returns>Null for a runner that writes each batch at once.</returns>
     public static RoundMember? Of(BatchSource source)

@@ -10,7 +10,7 @@ namespace Daybook.Projections;
 /// <param name="Vacancies">Where they are needed.</param>
 /// <param name="Book">Its records and leases.</param>
 /// <param name="Feeds">Opens the ledgers of a partition.</param>
-/// <param name="Source">What atomic projections read. It must not depend on the owners, which may be out of reach.</param>
+/// <param name="Source">What ordered builds read. It must not depend on the owners, which may be out of reach.</param>
 /// <param name="Deleted">The deleted aggregates, which otherwise only an owner reads.</param>
 internal sealed record StandInContext(
     ProjectionHost Host, Vacancies Vacancies, StoredBook Book, BookFeeds Feeds, OrderedSource Source, Tombstones Deleted);

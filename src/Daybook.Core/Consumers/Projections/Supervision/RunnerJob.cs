@@ -2,68 +2,74 @@ using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Jobs;
 using Daybook.Reactions;
+using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
 /// <summary>
-/// Runs one consumer on one partition as a job. A runner handles the failures of its consumer itself. After any other exception, a new
-/// runner continues from what is stored. So does one after the build has got another view or another lead, and after the
-/// consumer was paused or resumed.
+/// Runs a <see cref="ProjectionRunner"/> as a job. A runner handles the failures of its consumer itself. After any other exception, a new
+/// runner continues from what is stored. So does one after the consumer was paused or resumed, and after <see cref="Restart"/>.
 /// </summary>
 internal sealed class RunnerJob : IAsyncDisposable
 {
     private const string ProjectionJob = "projection", StandInJob = "stand-in";
 
     private readonly Lock _lock = new();
-    private readonly RunnerSite _site;
-    private readonly BuildOrder? _order; // null if the view cannot change
+    private readonly HostedBuild _build;
+    private readonly BuildLead? _lead;
+    private readonly Func<RunnerSetup, BatchSource> _batchesOf;
     private readonly ConsumerPauses? _pauses; // null if it cannot be paused
-    private ProjectionBuild _build;
-    private volatile RunnerRole _role;
+    private readonly Random _random;
+    private readonly Signal _restarting;
+    private volatile ProjectionRunner _runner;
     private CancellationTokenRegistration _ownership;
     private Job? _job;
     private volatile bool _mayRestart = true;
+    private volatile bool _isOutdated;
+    private volatile bool _hadCaughtUp;
     private bool _isOver;
 
-    public RunnerJob(ProjectionBuild build, BuildHandle handle, RunnerSite site)
+    /// <param name="build">What it runs.</param>
+    /// <param name="site">The partition whose owner runs it.</param>
+    /// <param name="lead">Null unless it applies all partitions.</param>
+    /// <param name="batchesOf">Makes the batches of a runner.</param>
+    public RunnerJob(HostedBuild build, HostedPartition site, BuildLead? lead, Func<RunnerSetup, BatchSource> batchesOf)
     {
         _build = build;
-        _site = site;
-        _order = site.Source is { Count: > 1 } ? handle.Order : null;
-        _pauses = site.Feed is PartitionFeed && EventAudience.In(Context, Name).CanBePaused ? Context.Book?.Pauses : null;
-        Handle = handle;
-        _role = NewRole(null);
+        _lead = lead;
+        _batchesOf = batchesOf;
+        _pauses = site.Feed is PartitionFeed && EventAudience.In(Context, build.Name).CanBePaused ? Context.Book?.Pauses : null;
+        _random = Context.NewRandom();
+        _restarting = new Signal(Context.Scheduler);
+        Site = site;
+        Order = site.ReportOf(build.Build, build.Order);
+        _runner = NewRunner();
     }
 
-    public BuildHandle Handle { get; }
+    public HostedPartition Site { get; }
 
-    public RunnerRole Role => _role;
-
-    public PartitionId Partition => _site.Feed.Partition;
-
-    /// <summary>Whether it runs all partitions, or is the one that has failed to.</summary>
-    public bool IsLeading => _role.Runner?.Merged?.Status.Published is { Code: not ErrorCode.Closed } status && !_site.Journal.IsStopped
-        && !(status.State == ProjectionState.Stopped && _build.IsStandIn);
+    public ProjectionRunner Runner => _runner;
 
     /// <inheritdoc cref="RunnerSetup.Order"/>
-    public OrderReport? Order { get; init; }
+    public OrderReport? Order { get; }
 
-    /// <summary>The runner cannot report a call that never returns, so that comes from the job's status.</summary>
-    public IEnumerable<ProjectionStatus> Statuses => _mayRestart && _job?.Status() is { IsStuck: true, State: JobState.Running } job
-        ? Reported.Select(status => AsHung(status, job))
-        : Reported;
+    /// <inheritdoc cref="ProjectionRunner.HasCaughtUp"/>
+    public bool HasCaughtUp => _hadCaughtUp || _runner.HasCaughtUp;
 
-    /// <summary>The status on each partition whose events it applies itself.</summary>
-    public IEnumerable<ProjectionStatus> Runs => _order is null ? Statuses : _role.Runner?.Statuses ?? [];
+    /// <summary>Whether it has not yet restored what readers saw before the sink lost it.</summary>
+    public bool IsRefilling =>
+        (Site.Number < _build.ReplacedAt && !HasCaughtUp) || (_runner is var runner && runner.Status.Checkpoint < runner.Guard?.Highest);
 
-    private IEnumerable<ProjectionStatus> Reported => _order is null ? _role.Runner!.Statuses : [Handle.StatusOf(this)];
-
-    private ProjectionRunnerContext Context => _site.Context;
-
-    private string Name => _build.Writer.Projection.Name;
+    /// <summary>The status on each partition whose events it applies.</summary>
+    public IEnumerable<ProjectionStatus> Statuses => _runner.Statuses.Select(Describe);
 
     /// <summary>Whether the caller is a projection's own code, which would wait for itself if it waited for a read model.</summary>
     public static bool IsInsideProjection => Job.Current?.Options.Name is ProjectionJob or StandInJob;
+
+    private ProjectionRunnerContext Context => _build.Context;
+
+    /// <summary>A stand-in has no pace, because readers are waiting for it.</summary>
+    private ProjectionBuild Build => Site.IsStandIn ? new(_build.Writer) { IsStandIn = true } : _build.Build;
 
     /// <summary>The options of a job that calls the application's code.</summary>
     public static JobOptions OptionsOf(string name, PartitionId partition, ProjectionOptions options) => new(name)
@@ -72,32 +78,62 @@ internal sealed class RunnerJob : IAsyncDisposable
         StuckAfter = TimeSpan.FromTicks(Math.Max(TimeSpan.TicksPerMinute, options.OverdueAfter.Ticks)),
     };
 
-    /// <param name="ownership">Takes the job off the list. A former owner's runner has no work, even if it is parked.</param>
-    public void Start(CancellationToken ownership)
+    public ProjectionStatus StatusOn(PartitionId partition) => Describe(_runner.Merged?.StatusOf(partition) ?? _runner.Status);
+
+    /// <summary>Starts the job, unless it has started. It leaves the list with the ownership: a former owner's runner has no work, even
+    /// if it is parked.</summary>
+    public void Start()
     {
+        if (_job is not null)
+            return;
         var (name, instance) = _build.Writer switch
         {
             SideEffect effect => (effect.JobName, effect.Name),
-            var standIn when _build.IsStandIn => (StandInJob, standIn.Projection.Name),
-            var writer => (ProjectionJob, _build.IsCurrent ? writer.Projection.Name : $"{writer.Projection.Name} (build {writer.Build})"),
+            _ when Site.IsStandIn => (StandInJob, _build.Name),
+            var writer => (ProjectionJob, _build.IsCurrent ? _build.Name : $"{_build.Name} (build {writer.Build})"),
         };
-        var options = OptionsOf(name, Partition, Context.Options) with
-        {
-            Instance = instance,
-            HasWork = () => _role.Runner is { HasWork: true },
-        };
+        var options = OptionsOf(name, Site.Id, Context.Options) with { Instance = instance, HasWork = () => _runner.HasWork };
         _job = Context.Jobs.Start(options, StepAsync, CancellationToken.None);
-        _ownership = ownership.UnsafeRegister(_ => Disown(), null);
+        _ownership = Site.Ownership.UnsafeRegister(_ => Disown(), null);
     }
 
     /// <inheritdoc cref="ProjectionRunner.Follow"/>
-    public void Follow(ProjectionBuild changed)
+    public void Follow()
     {
         lock (_lock)
+            _runner.Follow(Build);
+    }
+
+    /// <summary>Has a new runner continue from what is stored.</summary>
+    public void Restart()
+    {
+        _isOutdated = true;
+        _runner.Refresh();
+        _restarting.Raise();
+    }
+
+    /// <summary>Like <see cref="ProjectionRunner.WaitAsync"/>, but it outlasts restarts of the runner.</summary>
+    public async ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken)
+    {
+        while (true)
         {
-            _build = changed;
-            _role.Runner?.Follow(changed);
+            var runner = _runner;
+            try
+            {
+                return await runner.WaitAsync(target, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException) when (runner != _runner)
+            {
+                // The next runner continues from what is stored.
+            }
         }
+    }
+
+    /// <inheritdoc cref="IProjections.AcceptIncompleteAsync"/>
+    public async ValueTask AcceptIncompleteAsync(CancellationToken cancellationToken)
+    {
+        await _runner.Completeness!.AcceptAsync(cancellationToken).ConfigureAwait(false);
+        _runner.ResumeAfterTruncation();
     }
 
     /// <summary>Ends the runner, or abandons it if its code does not return. It cannot write once a later owner has claimed the
@@ -107,9 +143,20 @@ internal sealed class RunnerJob : IAsyncDisposable
         _mayRestart = false;
         _ownership.Unregister();
         if (_job is null || await Context.TryStopAsync(_job).ConfigureAwait(false))
-            _role.End(); // it may never have run
+            _runner.End(); // it may never have run
         else
-            Context.LeaveBehind(_build.Writer.Projection, Partition);
+            Context.LeaveBehind(_build.Writer.Projection, Site.Id);
+    }
+
+    /// <summary>A runner that is about to be replaced must not look as if it had reached the end of a resumed partition. And it cannot
+    /// report a call that never returns, so that comes from the job's status.</summary>
+    private ProjectionStatus Describe(ProjectionStatus status)
+    {
+        if (_isOutdated && _lead is not null && status.State == ProjectionState.Running)
+            status = status with { State = ProjectionState.Starting };
+        if (status.Partition == Site.Id && _mayRestart && _job?.Status() is { IsStuck: true, State: JobState.Running } job)
+            status = AsHung(status, job);
+        return _build.Describe(status, Order) with { IsStandIn = Site.IsStandIn };
     }
 
     private static ProjectionStatus AsHung(ProjectionStatus status, JobStatus job) =>
@@ -119,7 +166,7 @@ internal sealed class RunnerJob : IAsyncDisposable
             : status;
 
     /// <summary>A runner that has stopped for good stays in the list while its partition is owned.</summary>
-    private NextRun AfterEnd() => _mayRestart && Handle.StatusOf(this) is { State: ProjectionState.Stopped, Error: { } error }
+    private NextRun AfterEnd() => _mayRestart && _runner.Status is { State: ProjectionState.Stopped, Error: { } error }
         ? NextRun.Blocked(error, Timeout.InfiniteTimeSpan)
         : NextRun.Done;
 
@@ -135,7 +182,14 @@ internal sealed class RunnerJob : IAsyncDisposable
             return AfterEnd();
         try
         {
-            await RunRolesAsync(job, cancellationToken).ConfigureAwait(false);
+            for (var isLast = false; !isLast;)
+            {
+                using var follower = _pauses?.Enter(_build.Name, Site.Feed, _runner.Setup.Pause is not null, Site.IsStandIn);
+                await RunAsync(follower, job, cancellationToken).ConfigureAwait(false);
+                isLast = !_isOutdated || cancellationToken.IsCancellationRequested;
+                if (!isLast)
+                    Replace(isPlanned: true);
+            }
             if (_mayRestart)
                 cancellationToken.ThrowIfCancellationRequested(); // one of its concurrent parts has failed
             _isOver = true;
@@ -145,136 +199,68 @@ internal sealed class RunnerJob : IAsyncDisposable
         {
             _isOver = !_mayRestart;
             if (!_isOver)
-                ReplaceRole(isPlanned: false);
+                Replace(isPlanned: false);
             throw;
         }
         finally
         {
             if (_isOver)
-                _role.End();
+                _runner.End();
         }
     }
 
-    private async Task RunRolesAsync(Job job, CancellationToken stop)
+    private Task RunAsync(ConsumerPauses.Follower? follower, Job job, CancellationToken stop)
     {
-        try
-        {
-            for (var role = _role; ; role = _role)
-            {
-                using var follower = _pauses?.Enter(Name, _site.Feed, role.Setup.Pause is not null, _build.IsStandIn);
-                if (!await RunAsync(role, follower, job, stop).ConfigureAwait(false))
-                    break;
-                ReplaceRole(isPlanned: true);
-                if (role.Parked is { } left && left != _role.Parked)
-                    await left.EndAsync().ConfigureAwait(false);
-            }
-        }
-        finally
-        {
-            if (_role.Parked is { } parked)
-                await parked.EndAsync().ConfigureAwait(false);
-        }
-    }
-
-    /// <returns>Whether another role follows.</returns>
-    private async Task<bool> RunAsync(RunnerRole role, ConsumerPauses.Follower? follower, Job job, CancellationToken stop)
-    {
+        var runner = _runner;
         if (follower is { IsOutdated: true })
         {
-            role.IsOver = true;
-            await WorkAsync(new CancellationToken(canceled: true)).ConfigureAwait(false); // only releases what it holds
-            return !stop.IsCancellationRequested;
+            _isOutdated = true;
+            return runner.RunAsync(job, new CancellationToken(canceled: true)); // only releases what it holds
         }
-        if (role.Runner?.Merged is not null)
-            Handle.NoteLeading(this);
-        role.Setup.Stopping = stop;
-        await (follower is null ? WorkInViewAsync(stop) : Context.Scheduler.RunUntilAsync(WorkInViewAsync, PauseChangedAsync, stop))
-            .ConfigureAwait(false);
-        if (MayHaveLostLead(role) && !stop.IsCancellationRequested)
-        {
-            role.End(); // its waits must not depend on the coordinator
-            await _order!.ResolveLeadAsync(stop).ConfigureAwait(false);
-            role.IsOver = !_order.Fits(role);
-        }
-        return role.IsOver && !stop.IsCancellationRequested;
+        runner.Setup.Stopping = stop;
+        return follower is null ? UntilRestartAsync(stop) : Context.Scheduler.RunUntilAsync(UntilRestartAsync, PauseChangedAsync, stop);
 
-        Task WorkInViewAsync(CancellationToken token) =>
-            _order is null ? WorkAsync(token) : Context.Scheduler.RunUntilAsync(WorkAsync, OverAsync, token);
-
-        Task WorkAsync(CancellationToken token) => role.Runner?.RunAsync(job, token) ?? role.Link!.RunAsync(job, token);
-
-        async ValueTask OverAsync(CancellationToken token)
-        {
-            await _order!.OutdatedAsync(role, token).ConfigureAwait(false);
-            role.IsOver = true;
-        }
+        Task UntilRestartAsync(CancellationToken token) => _lead is null ? runner.RunAsync(job, token)
+            : Context.Scheduler.RunUntilAsync(
+                running => runner.RunAsync(job, running), waiting => _restarting.WaitForAsync(() => _isOutdated, waiting), token);
 
         async ValueTask PauseChangedAsync(CancellationToken token)
         {
-            await follower!.OutdatedAsync(token).ConfigureAwait(false);
-            role.IsOver = true;
+            await follower.OutdatedAsync(token).ConfigureAwait(false);
+            _isOutdated = true;
         }
     }
 
-    /// <summary>Whether a lead that this process has not heard of may have fenced the runner, instead of a later owner.</summary>
-    private bool MayHaveLostLead(RunnerRole role) => _order is not null && _site.Source!.IsSpread && !_site.Journal.IsStopped
-        && role is { IsOver: false, Lead.IsStored: false, Runner.Status.Code: ErrorCode.StaleEpoch };
-
-    /// <summary>The old role ends last, so that its waits find the new one.</summary>
-    private void ReplaceRole(bool isPlanned)
+    /// <summary>The old runner ends last, so that its waits find the new one.</summary>
+    private void Replace(bool isPlanned)
     {
-        var old = _role;
+        var old = _runner;
         try
         {
+            _hadCaughtUp = isPlanned && HasCaughtUp;
             lock (_lock)
-                _role = NewRole(isPlanned ? old : null);
+                _runner = NewRunner();
+            _isOutdated = false;
         }
         finally
         {
-            _isOver = old == _role;
+            _isOver = old == _runner;
             old.End();
         }
     }
 
-    private RunnerRole NewRole(RunnerRole? previous)
+    private ProjectionRunner NewRunner()
     {
-        var isOrdered = _build.IsAtomic || _order is { IsOrdered: true };
-        var lead = !isOrdered ? null : _order is null ? BuildLead.Default : _order.Lead;
-        var leads = lead?.Partition == Partition;
-        var setup = _site.SetupOf(_build, leads ? lead : null, ChooseAsync);
-        setup.Pause = _pauses?.WhyPaused(Name) is { } reason ? new RunnerPause(reason, _site.Journal) : null;
-        var parked = leads ? previous?.Parked : null;
-        if (leads && _order is { Rule.StopsAsAWhole: false })
-            parked ??= new ParkedPartitions(_build.Writer, setup.ClaimOn(_site.Feed), Context, Restart);
-        var batches = leads ? new OrderedBatches(setup, _site.Journal, _site.Source!, _order, parked)
-            : lead is null ? _site.Alone(setup)
-            : null;
-        return new RunnerRole
+        var build = Build;
+        var isWatched = build.Feed is null && build.Writer is not SideEffect;
+        return new(_batchesOf(new RunnerSetup(build, Site.Id, Context, _random)
         {
-            Setup = setup,
-            IsOrdered = isOrdered,
-            Lead = lead,
-            Runner = batches is null ? null : new ProjectionRunner(batches),
-            Link = batches is not null ? null
-                : new RemoteLead(_build.Writer, _build.IsStandIn, lead!, _site, Handle) { IsPaused = setup.Pause is not null },
-            Parked = parked,
-            HadCaughtUp = previous is not null && Handle.HasCaughtUp(this),
-        };
-    }
-
-    /// <summary>Precedes each claim, so that the runner reports a sink that fails. A role that does not fit the stored build claims
-    /// nothing, and waits to be replaced.</summary>
-    private async ValueTask ChooseAsync(CancellationToken stop)
-    {
-        if (_order is null)
-            return;
-        await _order.ChooseAsync(_site.Journal, _site.Source!, stop).ConfigureAwait(false);
-        await _order.WaitAsync(() => _role is { LacksLead: false } role && _order.Fits(role), stop).ConfigureAwait(false);
-    }
-
-    private void Restart()
-    {
-        _role.IsOver = true;
-        _order!.Wake();
+            Lead = _lead,
+            Guard = isWatched ? Site.GuardOf(build.Writer, _lead is not null) : null,
+            Completeness = isWatched ? Site.CompletenessOf(build.Writer, _lead is not null) : null,
+            Order = Order,
+            BeforeClaim = stop => _build.Order?.ChooseAsync(Site, _lead, stop) ?? default,
+            Pause = _pauses?.WhyPaused(_build.Name) is { } reason ? new RunnerPause(reason, Site.Journal) : null,
+        }));
     }
 }

@@ -1,6 +1,5 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Core.Rpc;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;

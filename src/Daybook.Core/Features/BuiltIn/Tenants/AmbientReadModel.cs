@@ -20,6 +20,8 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
 
     private IQueryableReadModel<TDocument> Queried => Current as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(Current);
 
+    public IReadModel<TDocument> AllowStale() => new AmbientReadModel<TDocument>(all.AllowStale(), ambient);
+
     public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         Current.GetAsync(key, cancellationToken);
 

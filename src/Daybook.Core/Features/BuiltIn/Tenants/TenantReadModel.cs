@@ -8,8 +8,8 @@ namespace Daybook.Core.Features;
 /// <summary>The documents of one tenant. It does not hand out the sink's read model, which has those of all tenants.</summary>
 /// <param name="all">The sink's read model.</param>
 /// <param name="scope">The tenant.</param>
-/// <param name="acceptsStoredKeys">Whether a call whose key starts with the tenant's own prefix works with stored keys. Services that follow
-/// the current tenant accept those.</param>
+/// <param name="acceptsStoredKeys">Whether a call whose key starts with the tenant's own prefix works with stored keys. Services that
+/// follow the current tenant accept those.</param>
 internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, TenantScope scope, bool acceptsStoredKeys)
     : IQueryableReadModel<TDocument>, IRemoteReadModel<TDocument>
     where TDocument : class
@@ -28,6 +28,8 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
     /// <summary>A read model as a scope sees it.</summary>
     public static IReadModel<TDocument> Of(IReadModel<TDocument> all, TenantScope scope, bool acceptsStoredKeys) =>
         scope.IsNone ? all : new TenantReadModel<TDocument>(all, scope, acceptsStoredKeys);
+
+    public IReadModel<TDocument> AllowStale() => new TenantReadModel<TDocument>(all.AllowStale(), scope, acceptsStoredKeys);
 
     public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         all.GetAsync(Stored(key), cancellationToken);

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 namespace Daybook.Core.Features;
 
 /// <summary>Writes a command inside of JSON as what it is, for people to read; as base64 if another serializer has written it.</summary>
-internal class CommandBodyConverter : JsonConverter<byte[]>
+internal sealed class CommandBodyConverter : JsonConverter<byte[]>
 {
     public override byte[] Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.String ? reader.GetBytesFromBase64()
@@ -19,7 +19,7 @@ internal class CommandBodyConverter : JsonConverter<byte[]>
             writer.WriteBase64StringValue(value);
     }
 
-    protected virtual bool IsObject(byte[] value)
+    private static bool IsObject(byte[] value)
     {
         try
         {

@@ -44,11 +44,11 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
         var (host, sink) = await projections.OpenedAsync(owner.Id, cancellationToken).ConfigureAwait(false);
         if (sink is not IEventsTableSink tables)
             return;
-        foreach (var build in host.WholeBuilds(EventsTable.Name, owner.Id))
+        foreach (var runner in host.WholeRunners(EventsTable.Name, owner.Id))
         {
-            var rows = tables.RowsOf(build.Writer);
-            await CatchUpAsync(owner, build.Runner!, cancellationToken).ConfigureAwait(false);
-            await FollowAsync(owner, build.Runner!, rows, Beat, cancellationToken).ConfigureAwait(false);
+            var rows = tables.RowsOf(runner.Setup.Writer);
+            await CatchUpAsync(owner, runner, cancellationToken).ConfigureAwait(false);
+            await FollowAsync(owner, runner, rows, Beat, cancellationToken).ConfigureAwait(false);
             await rows.ScrubAsync(isThorough: true).ConfigureAwait(false);
         }
 
@@ -70,15 +70,14 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
                 LogNoTable(sink.GetType().Name);
             return NextRun.Done;
         }
-        var builds = host.WholeBuilds(EventsTable.Name, owner.Id);
-        foreach (var build in builds.Where(each => each.Runner!.Status.State == ProjectionState.Running))
+        var runners = host.WholeRunners(EventsTable.Name, owner.Id);
+        foreach (var runner in runners.Where(each => each.Status.State == ProjectionState.Running))
         {
             var chain = TableRevisions.ChainOf(owner.Journal.Manifest);
-            var runner = build.Runner!;
             var now = (chain, RuntimeHelpers.GetHashCode(decoder.Bodies), runner.Guard?.Rollbacks);
             if (_followed.TryGetValue(runner, out var last) && last.State == now && services.Time.GetElapsedTime(last.At) < s_recheck)
                 continue;
-            await ReviseAsync(owner, runner, tables.RowsOf(build.Writer), job, cancellationToken).ConfigureAwait(false);
+            await ReviseAsync(owner, runner, tables.RowsOf(runner.Setup.Writer), job, cancellationToken).ConfigureAwait(false);
             _followed.AddOrUpdate(runner, new Followed(now, services.Time.GetTimestamp()));
         }
         return NextRun.After(s_interval);
@@ -98,7 +97,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
 
     private static Task CatchUpAsync(PartitionOwner owner, ProjectionRunner runner, CancellationToken token) =>
         owner.Feed.Head.Value == 0 ? Task.CompletedTask
-            : runner.WaitAsync(new(owner.Id, owner.Feed.Head.Plus(-1)), untilReleased: false, token);
+            : runner.WaitAsync(BuildTarget.Record(new(owner.Id, owner.Feed.Head.Plus(-1))), token).AsTask();
 
     /// <summary>The runner may hold events that it has read before the journal changed, so it must first pass the present head.</summary>
     /// <returns>Whether anything was written.</returns>
@@ -114,7 +113,7 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
                 continue;
             if (head.Offset.Value == 0)
                 return false;
-            await runner.WaitAsync(new(owner.Id, head.Offset.Plus(-1)), untilReleased: false, cancellationToken).ConfigureAwait(false);
+            await runner.WaitAsync(BuildTarget.Record(new(owner.Id, head.Offset.Plus(-1))), cancellationToken).ConfigureAwait(false);
             var turn = _turns.GetOrAdd(owner.Id, _ => new(services.Scheduler));
             using var held = await turn.EnterAsync(cancellationToken).ConfigureAwait(false);
             if (TableRevisions.ChainOf(known) != TableRevisions.ChainOf(reader.Manifest))

@@ -1,7 +1,6 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 

@@ -23,9 +23,6 @@ internal enum RunnerCommand : byte
 /// <summary>The calls to the consumers of a process that are about more than one partition.</summary>
 internal interface IRunningBuilds
 {
-    /// <summary>False too while the read models are not open.</summary>
-    bool IsAtomic(string projection);
-
     /// <inheritdoc cref="LeadRpc"/>
     PartitionId LeadOf(string projection);
 
@@ -38,17 +35,15 @@ internal interface IRunningBuilds
     /// <inheritdoc cref="OrderedBuildRpc"/>
     ValueTask<ProjectionStatus?> CarryOutAsync(BuildCall call, CancellationToken cancellationToken);
 
-    /// <inheritdoc cref="SharedWaitRpc"/>
-    ValueTask<bool[]> WaitForAnyAsync(ProjectionId projection, IReadOnlyList<Position> outcomes, CancellationToken cancellationToken);
-
-    /// <summary>Has a command carried out wherever the projection runs.</summary>
-    ValueTask SendAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken);
+    /// <inheritdoc cref="ReachRpc"/>
+    ValueTask<Reached> ReachAsync(PartitionId asked, ProjectionId projection, BuildTarget target, CancellationToken token);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: the projection does not run in this process.</exception>
     ValueTask CarryOutAsync(RunnerCommand command, string projection, Position position, CancellationToken cancellationToken);
 }
 
-/// <summary>A command about a position of any partition, sent to the owner of the partition on which atomic projections run.</summary>
+/// <summary>A command about a position of any partition, sent to the owner of the first. This release sends only
+/// <see cref="RunnerCommand.AcceptOrder"/>; 0.6.0 sends the others for its projections with <c>Atomic</c>.</summary>
 internal sealed class AtomicRpc(PartitionId lead, RunnerCommand command, string projection, Position position)
     : ActionRpc(RpcKind.Atomic, lead)
 {
@@ -77,7 +72,7 @@ internal sealed class AtomicRpc(PartitionId lead, RunnerCommand command, string 
     public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         Core.Partition.RequestCheck.Partition(position.Partition, owner.Map.Count);
-        await ((IRunningBuilds)owner.Projections).CarryOutAsync(command, projection, position, cancellationToken).ConfigureAwait(false);
+        await owner.Builds.CarryOutAsync(command, projection, position, cancellationToken).ConfigureAwait(false);
         return true;
     }
 }

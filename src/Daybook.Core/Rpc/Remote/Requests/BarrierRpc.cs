@@ -19,9 +19,8 @@ internal sealed class BarrierRpc(PartitionId partition, string prefix) : RpcRequ
 
     /// <summary>It watches the journal instead of queuing for locks, so it neither waits for later commands nor stays behind when it is
     /// cancelled.</summary>
-    public override async ValueTask<JournalOffset> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    public static async ValueTask<JournalOffset> PassAsync(PartitionOwner owned, string prefix, CancellationToken cancellationToken)
     {
-        var owned = owner.Router.OwnerOf(Partition);
         TransactionId[]? open = null;
         while (open is not [])
         {
@@ -36,6 +35,9 @@ internal sealed class BarrierRpc(PartitionId partition, string prefix) : RpcRequ
         }
         return owned.Feed.Head;
     }
+
+    public override async ValueTask<JournalOffset> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        await PassAsync(owner.Router.OwnerOf(Partition), prefix, cancellationToken).ConfigureAwait(false);
 
     public override JournalOffset ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadVarint());
 

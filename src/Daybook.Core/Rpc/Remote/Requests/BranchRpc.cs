@@ -34,7 +34,7 @@ internal sealed class BranchRpc(PartitionId participant, BranchCall call) : RpcR
     public override ValueTask<int?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         _ = owner.Router.OwnerOf(Partition); // throws if the partition has moved
-        return ((IRunningBuilds)owner.Projections).DeliverAsync(Partition, call, cancellationToken);
+        return owner.Builds.DeliverAsync(Partition, call, cancellationToken);
     }
 
     public override int? ReadResponse(ref RecordDecoder decoder) => decoder.ReadCount() is > 0 and var stored ? stored - 1 : null;

@@ -39,7 +39,7 @@ internal sealed class BuildStatusesRpc(PartitionId lead, ProjectionId projection
         {
             RequestCheck.Partition(each, owner.Map.Count);
             var call = new BuildCall(projection, build, RunnerCommand.Status, new Position(each, default));
-            if (await ((IRunningBuilds)owner.Projections).CarryOutAsync(call, cancellationToken).ConfigureAwait(false) is not { } status)
+            if (await owner.Builds.CarryOutAsync(call, cancellationToken).ConfigureAwait(false) is not { } status)
                 return [];
             statuses.Add(status);
         }

@@ -9,12 +9,8 @@ internal sealed record BuildCall(ProjectionId Projection, int Build, RunnerComma
     /// <summary>As a version or a build: the one that the lead's readers see.</summary>
     public const int Current = 0;
 
-    /// <summary>Whether it waits for the whole command at the position. A build that does not run by command responds null.</summary>
+    /// <summary>Whether it waits for the whole command at the position. Only 0.6.0 sends that.</summary>
     public bool IsForCommand => Build == Current && Command == RunnerCommand.Wait;
-
-    public bool Names(IProjectionWriter writer, bool isCurrent) => writer.Projection.Name == Projection.Name
-        && (Projection.Version == Current || writer.Projection.Version == Projection.Version)
-        && (Build == Current ? isCurrent : writer.Build == Build);
 }
 
 /// <summary>Carries a <see cref="BuildCall"/> to the owner of the lead partition. The response is the build's status on the position's
@@ -43,7 +39,7 @@ internal sealed class OrderedBuildRpc(PartitionId lead, BuildCall call) : RpcReq
     public override ValueTask<ProjectionStatus?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         Core.Partition.RequestCheck.Partition(call.Position.Partition, owner.Map.Count);
-        return ((IRunningBuilds)owner.Projections).CarryOutAsync(call, cancellationToken);
+        return owner.Builds.CarryOutAsync(call, cancellationToken);
     }
 
     public override ProjectionStatus? ReadResponse(ref RecordDecoder decoder)

@@ -48,6 +48,8 @@ internal enum RpcKind : byte
     Query = 47,
     SharedWait = 48,
     SnapshotState = 49,
+    Ends = 50,
+    Reach = 51,
     EventShapes = 57,
 }
 

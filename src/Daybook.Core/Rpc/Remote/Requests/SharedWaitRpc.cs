@@ -5,8 +5,8 @@ using Daybook.Projections;
 namespace Daybook.Core.Rpc;
 
 /// <summary>
-/// Waits at the owner of a lead partition until readers see at least one of several commands. The response says for
-/// each command whether they see it. It is empty if that process does not run the projection by command, or the wait has failed.
+/// What 0.6.0 sends in place of a <see cref="ReachRpc"/>. The response says for each command whether readers see it. It is empty if this
+/// process does not run the build.
 /// </summary>
 internal sealed class SharedWaitRpc(PartitionId lead, ProjectionId projection, IReadOnlyList<Position> outcomes)
     : RpcRequest<bool[]>(RpcKind.SharedWait, lead)
@@ -38,11 +38,13 @@ internal sealed class SharedWaitRpc(PartitionId lead, ProjectionId projection, I
         }
     }
 
-    public override ValueTask<bool[]> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<bool[]> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         foreach (var outcome in outcomes)
             RequestCheck.Partition(outcome.Partition, owner.Map.Count);
-        return ((IRunningBuilds)owner.Projections).WaitForAnyAsync(projection, outcomes, cancellationToken);
+        var reached = await owner.Builds.ReachAsync(Partition, projection, new(TargetKind.Commands, outcomes), cancellationToken)
+            .ConfigureAwait(false);
+        return reached.Stored is null ? [] : [.. outcomes.Select(static _ => true)];
     }
 
     public override bool[] ReadResponse(ref RecordDecoder decoder)

@@ -34,7 +34,7 @@ internal sealed class TurnRpc(PartitionId partition, TurnCall call) : RpcRequest
         var bound = call.Place.IsStored
             ? await owned.Sequencer.BoundAsync(call.Place, cancellationToken).ConfigureAwait(false)
             : new SequenceBound(owned.Feed.Head, call.Place);
-        return await ((IRunningBuilds)owner.Projections).FinishedAsync(Partition, call, bound, cancellationToken).ConfigureAwait(false);
+        return await owner.Builds.FinishedAsync(Partition, call, bound, cancellationToken).ConfigureAwait(false);
     }
 
     public override SequenceNumber ReadResponse(ref RecordDecoder decoder) => decoder.ReadSequence();

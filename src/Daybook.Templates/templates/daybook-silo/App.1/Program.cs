@@ -22,7 +22,7 @@ builder.AddDaybook(book => book
     .UsePostgresProjections(postgres).UseSubjectKeys(new PostgresSubjectKeyStore(postgres))
     // Choose Daybook:Partitions before the first start: at least as many as you will have silos.
     .Configure(options => builder.Configuration.GetSection("Daybook").Bind(options))
-    .AddHandlersFrom<Item>().AddReadModel<Item>(repliesWait: true).AddReaction<Notifications>()
+    .AddHandlersFrom<Item>().AddReadModel<Item>().AddReaction<Notifications>()
     // A reaction or projection that parks on an unknown error is tried again after 1, 4, 16, 64 and 256 minutes.
     .ConfigureProjections(options => options with { RetriesAfterParking = 5 }));
 

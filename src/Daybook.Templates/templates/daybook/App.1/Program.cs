@@ -15,8 +15,8 @@ builder.AddDaybook(book =>
     // Choose Daybook:Partitions before the first start: as many as the owner may ever have cores. With 1 or 2 cores, 2 is faster than 8.
     book.Configure(options => settings.Bind(options)).AddHandlersFrom<Item>().AddReaction<Notifications>();
 
-    // Lets you filter, sort and sum items. A command's reply waits until queries show its change.
-    book.AddReadModel<Item>(repliesWait: true);
+    // Lets you filter, sort and sum items. A query includes every command that was acknowledged before it.
+    book.AddReadModel<Item>();
 
     // A reaction or projection that parks on an unknown error is tried again after 1, 4, 16, 64 and 256 minutes.
     book.ConfigureProjections(options => options with { RetriesAfterParking = 5 });

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Core.Log;
-using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 

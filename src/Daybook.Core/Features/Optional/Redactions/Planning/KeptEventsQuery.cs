@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 

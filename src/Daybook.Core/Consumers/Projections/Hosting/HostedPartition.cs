@@ -1,0 +1,87 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Reactions;
+
+namespace Daybook.Projections;
+
+/// <summary>A partition that the consumers of this process read: as its owner, or as the stand-in for one projection.</summary>
+internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext context) : IAsyncDisposable
+{
+    private readonly SharedTail _tail = new(feed, context.Decoder, context.Options, context.Scheduler, context.Memory);
+    private CancellationTokenRegistration _lost;
+
+    public PartitionId Id => feed.Partition;
+
+    public IEventFeed Feed => feed;
+
+    /// <summary>The feed, in a book.</summary>
+    public PartitionFeed Journal => (PartitionFeed)feed;
+
+    /// <summary>Where the book notes read models that lack events; null outside a book.</summary>
+    public IncompleteRecord? Incomplete { get; init; }
+
+    /// <summary>What ordered builds read; null outside a book.</summary>
+    public OrderedSource? Source { get; init; }
+
+    /// <summary>Is cancelled when the feed's owner is gone.</summary>
+    public CancellationToken Ownership { get; init; }
+
+    /// <summary>Whether another process owns it, and does not run the version that this one has.</summary>
+    public bool IsStandIn { get; init; }
+
+    /// <summary>How often the host had attached a partition before this one.</summary>
+    public long Number { get; init; }
+
+    /// <summary>False once its owner is gone.</summary>
+    public bool IsLive => feed is not PartitionFeed { IsStopped: true };
+
+    /// <summary>Whether one of several owners has lost the partition. That is routine, so it reports nothing of it.</summary>
+    public bool HasMoved => Source is { IsSpread: true } && !IsLive;
+
+    /// <summary>The batches of this partition alone.</summary>
+    public BatchSource BatchesOf(RunnerSetup setup) => setup.Writer is SideEffect effect
+        ? new EffectBatches(setup, effect, feed, TailFor(setup)) { Journals = Source }
+        : new PartitionBatches(setup, feed, setup.Build.Feed is null && !setup.IsMirror ? TailFor(setup) : null);
+
+    /// <summary>Null for anything but a read model of the application in a book.</summary>
+    public OrderReport? ReportOf(ProjectionBuild build, BuildOrder? order) =>
+        build.Feed is null && Source is not null && Incomplete is not null && build.Writer is not SideEffect
+        && EventAudience.In(context, build.Writer.Projection.Name) is { Order: { } rule, Mirror: null }
+            ? new(rule, build.Writer, Source, Incomplete.OfWholeBuilds, order)
+            : null;
+
+    /// <summary>Null where the sink is not checked for lost commits.</summary>
+    public CheckpointGuard? GuardOf(IProjectionWriter writer, bool isOrdered) => context.Watch is { } watch
+        ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))
+        {
+            Keys = [.. (isOrdered ? Source!.Partitions : [Id]).Select(each => new CheckpointKey(writer.Projection, writer.Build, each))],
+        }
+        : null;
+
+    /// <summary>Null for anything but a read model of the application in a book.</summary>
+    public Completeness? CompletenessOf(IProjectionWriter writer, bool isOrdered) =>
+        Incomplete is not null && feed is PartitionFeed owned && writer is not SideEffect
+        && EventAudience.In(context, writer.Projection.Name) is { GetsNamedOnly: false } audience
+            ? new(isOrdered ? Incomplete.OfWholeBuilds : Incomplete, writer, owned, context.Logger)
+            {
+                IsMirror = audience.Mirror is not null,
+            }
+            : null;
+
+    /// <summary>Calls back when its owner is gone. An owner can outlive the host of a plugin, and must not keep that in memory.</summary>
+    public void WhenLost(Action lost) => _lost = Ownership.UnsafeRegister(_ => lost(), null);
+
+    public ValueTask DisposeAsync()
+    {
+        _lost.Unregister();
+        return _tail.DisposeAsync();
+    }
+
+    private TailReader? TailFor(RunnerSetup setup) => setup.Pause is null ? _tail.Join() : null;
+
+    private void RolledBack(ProjectionId projection, JournalOffset from, JournalOffset to)
+    {
+        context.Logger.RolledBack(projection.Label, Id, from, to);
+        context.RolledBack(projection, Id);
+    }
+}
