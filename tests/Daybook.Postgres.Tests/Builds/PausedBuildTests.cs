@@ -86,7 +86,7 @@ public sealed class PausedBuildTests(SharedPostgres postgres)
     private static Task PausedAsync(Book book) => Wait.UntilAsync(
         () => book.Projections.Status is { Count: > 0 } all && all.All(status => status.State == ProjectionState.Paused), "the pause");
 
-    private static async Task<int> CountAsync(Book book) => await book.ReadModel<Knocked>().QueryAsync().CountAsync();
+    private static async Task<int> CountAsync(Book book) => await book.ReadModel<Knocked>().AllowStale().QueryAsync().CountAsync();
 
     private static Task ReadsAsync(Book book, int count) => Wait.UntilAsync(async () => await CountAsync(book) == count, "the read model");
 

@@ -43,6 +43,7 @@ internal sealed record NodeStatus
     public IReadOnlyList<string>? Missing { get; init; }
 
     /// <summary>Identifies its unique properties; null in Daybook 0.6.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Unique { get; init; }
 
     /// <summary>The bits of its claims; null until it has probed its store.</summary>
