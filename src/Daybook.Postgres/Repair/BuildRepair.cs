@@ -14,6 +14,9 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
 {
     private const string Row = "projection = $1 and version = $2 and build = $3";
 
+    /// <summary>The position of the same kind of build before its first batch.</summary>
+    private const string FirstPosition = $"coalesce(substring(position from '^{StoredOrder.Start}'), '')";
+
     private readonly object[] _key = [build.Projection.Name, build.Projection.Version, build.Number];
 
     /// <summary>Examines the build again under its lock, because another node may have been faster.</summary>
@@ -50,6 +53,12 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
                 select projection, version, $4, partition, 0, epoch, book from {schema}.checkpoints where {Row}
                 """,
                 token, [.. _key, next.Number, lost.Shown]).ConfigureAwait(false);
+            if (await HasPositionsAsync(token).ConfigureAwait(false)) // checkpoints without a position would mean a build by partition
+            {
+                await connection.ExecuteAsync(
+                    $"insert into {schema}.positions select projection, version, $4, {FirstPosition} from {schema}.positions where {Row}",
+                    token, [.. _key, next.Number]).ConfigureAwait(false);
+            }
         }
         await changes.DropAsync(connection, lost, whole: false, token).ConfigureAwait(false);
     }
@@ -57,19 +66,21 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
     /// <summary>A raw projection has one build only, so that one begins again.</summary>
     private async Task ResetAsync(CancellationToken token)
     {
-        var hasPositions = await connection.ScalarAsync("select to_regclass($1)::text", token, $"{schema}.positions").ConfigureAwait(false);
+        var hasPositions = await HasPositionsAsync(token).ConfigureAwait(false);
         string[] changes =
         [
             $"update {schema}.checkpoints set next_offset = 0, caught_up = false",
             $"update {schema}.builds set made = false, created_at = clock_timestamp()",
             $"delete from {schema}.raw_tables", $"delete from {schema}.skips", $"delete from {schema}.runs",
-            .. hasPositions is null ? Array.Empty<string>()
-                : [$"update {schema}.positions set position = coalesce(substring(position from '^{StoredOrder.Start}'), '')"],
+            .. hasPositions ? [$"update {schema}.positions set position = {FirstPosition}"] : Array.Empty<string>(),
         ];
         foreach (var change in changes)
             await connection.ExecuteAsync($"{change} where {Row}", token, _key).ConfigureAwait(false);
         await Wakeups.SendAsync(connection, schema, token).ConfigureAwait(false);
     }
+
+    private async Task<bool> HasPositionsAsync(CancellationToken token) =>
+        await connection.ScalarAsync("select to_regclass($1)::text", token, $"{schema}.positions").ConfigureAwait(false) is not null;
 
     private async Task<bool> TryShowAsync(BuildRow row, bool isShown, CancellationToken token)
     {
