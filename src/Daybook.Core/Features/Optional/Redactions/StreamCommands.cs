@@ -73,7 +73,8 @@ internal sealed class StreamCommands(RedactionPlan plan, IPartitionClient partit
     /// <returns>The newest version.</returns>
     private async ValueTask<long> ReadAsync(string stream, long after, CancellationToken cancellationToken)
     {
-        var (newest, events) = (after, partitions.KeptEventsAsync(new StreamId(stream), cancellationToken));
+        var newest = after;
+        var events = partitions.KeptEventsAsync(new StreamId(stream), cancellationToken);
         await foreach (var recorded in events.TakeWhile(each => each.Version.Value > after).ConfigureAwait(false))
         {
             newest = Math.Max(newest, recorded.Version.Value);
