@@ -60,7 +60,7 @@ public sealed class PackageTests
             public sealed record Address([Unique] string Street);
             public sealed record Branch(Address Address) { public static Branch Create(Opened e) => new(new Address("a")); }
             public sealed record Pay(string From, string To);
-            [Projection("rows")] public sealed class Rows : IDocumentProjection<string>
+            [Projection("rows", Order = ProjectionOrder.ByPartition)] public sealed class Rows : IDocumentProjection<string>
             {
                 public IEnumerable<string> KeysOf(ProjectedEvent e) => [];
                 public string? Apply(string key, string? row, ProjectedEvent e) => row;

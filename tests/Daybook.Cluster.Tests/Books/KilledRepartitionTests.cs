@@ -12,7 +12,7 @@ namespace Daybook.Cluster.Tests.Books;
 public sealed class KilledRepartitionTests
 {
     /// <summary>Which of the records that a re-partitioning writes ends the old book. The next and last one begins the new book.</summary>
-    private const int End = 14;
+    private const int End = 15;
 
     private const int Books = End + 2; // the last one is not interrupted
 

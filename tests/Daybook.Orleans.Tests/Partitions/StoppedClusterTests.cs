@@ -20,6 +20,8 @@ public sealed class StoppedClusterTests(ITestOutputHelper output) : ClusterTest(
         await Wait.UntilAsync(() => Volatile.Read(ref paid) > 100, "transactions are running");
 
         await cluster.RemoveAsync(cluster.Silos[1]);
+        // A silo completes only the transactions of partitions that it owns.
+        await Wait.UntilAsync(() => MemoryCluster.OwnedBy(cluster.Silos[0]) == MemoryCluster.Map.Count, "the last silo owns the book");
         var before = Volatile.Read(ref paid);
         await Wait.UntilAsync(() => Volatile.Read(ref paid) > before + 100, "the last silo runs transactions");
         await cluster.RemoveAsync(cluster.Silos[0]);
