@@ -26,7 +26,7 @@ namespace Daybook.Postgres;
 /// them. Many nodes can use one schema concurrently.
 /// </remarks>
 public sealed class PostgresProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, IVersionedSink,
+    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ICodedSink,
         ITenantSink, IEventsTableSink, ILocatedSink, IHasJobs, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
@@ -156,13 +156,23 @@ public sealed class PostgresProjections
         IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken) =>
         StoredVersions.ReadAsync(Database, projections, isBackground, cancellationToken);
 
+    bool ICodedSink.CanRebuild(Type projection) =>
+        projection.GetInterfaces().Any(each => each.IsGenericType && each.GetGenericTypeDefinition() == typeof(ITableProjection<>));
+
+    ValueTask<IReadOnlyList<CodeEntry>> ICodedSink.ReadCodesAsync(CancellationToken cancellationToken) =>
+        new StoredCodes(Database).ReadAsync(cancellationToken);
+
+    ValueTask ICodedSink.AddCodeAsync(Func<IReadOnlyList<CodeEntry>, CodeEntry?> next, CancellationToken cancellationToken) =>
+        new StoredCodes(Database).AddAsync(next, cancellationToken);
+
     /// <summary>Returns the qualified, quoted name of the view that shows a projection's current rows, for use in your own SQL.</summary>
     /// <remarks>Raw projections have no view.</remarks>
     /// <exception cref="ArgumentException">The projection has no name.</exception>
     public string ViewOf(ProjectionId projection)
     {
         ArgumentException.ThrowIfNullOrEmpty(projection.Name, nameof(projection));
-        return BuildKey.Qualified(Database.Schema, new BuildKey(projection).LiveView);
+        var running = _writers.Keys.FirstOrDefault(each => ComputedProjections.IsVersionOf(each, projection), projection);
+        return BuildKey.Qualified(Database.Schema, new BuildKey(running).LiveView);
     }
 
     /// <summary>Returns the names of the PostgreSQL schemas in which a projection's data is stored and queried.</summary>
@@ -189,7 +199,6 @@ public sealed class PostgresProjections
         ArgumentNullException.ThrowIfNull(logging);
         if (Database.Options.Pool is null)
             Database.Pool.Watch.Logger = logging.CreateSafeLogger<PostgresProjections>();
-        Database.ShapeWarnings.LogTo(logging.CreateSafeLogger<PostgresProjections>());
         var supervisor = new BuildSupervisor(this, host, time, logging.CreateSafeLogger<PostgresProjections>());
         using var guard = new GuardedToken(cancellationToken);
         await supervisor.StartAsync(guard.Token).ConfigureAwait(false);

@@ -24,24 +24,25 @@ public sealed class IncompleteTests
             await second.Expiry!.WorkAsync(rests: false, default);
         await using var shop = await RunningShop.StartWithOperatorAsync(book => Place(book), partitions: 2);
         var projections = shop.Services.GetRequiredService<IProjections>();
-        await Wait.UntilAsync(() => projections.Status.Any(status => status.IsIncomplete), "the read model was rebuilt");
+        await Wait.UntilAsync(() => projections.Status.Any(status => status.IsIncomplete), "the build parks");
 
         var halted = Assert.Single((await shop.GetAsync("api/overview")).GetProperty("halted").EnumerateArray());
         Assert.True(halted.GetProperty("isIncomplete").GetBoolean());
-        Assert.Contains("without deleted events", await RunAsync("status"), StringComparison.Ordinal);
+        Assert.Contains("daybook projections accept levels", await RunAsync("status", exitCode: 1), StringComparison.Ordinal);
 
-        await RunAsync("accept");
+        await RunAsync("accept", exitCode: 0);
 
+        await Wait.UntilAsync(() => projections.Status.All(status => status is { State: ProjectionState.Running, Lag: 0 }), "it runs");
         Assert.DoesNotContain(projections.Status, status => status.IsIncomplete);
         Assert.Contains("\"accept\"", Assert.Single(await shop.ActionsAsync()), StringComparison.Ordinal);
 
         DaybookBuilder Place(DaybookBuilder book) => book.UseEmbedded(folder.Path).Configure(o => o.Partitions = 2);
 
-        async Task<string> RunAsync(string verb)
+        async Task<string> RunAsync(string verb, int exitCode)
         {
             using var output = new StringWriter();
             string[] words = ["projections", verb, "levels", "--book", shop.Address.GetLeftPart(UriPartial.Authority), "--token", "ada"];
-            Assert.True(await DaybookTool.RunAsync(words, _ => null, output, output) == 0, output.ToString());
+            Assert.True(await DaybookTool.RunAsync(words, _ => null, output, output) == exitCode, output.ToString());
             return output.ToString();
         }
     }

@@ -1,6 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Projections;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using static Daybook.Cli.Tests.InProcessTool;
@@ -15,6 +16,7 @@ public sealed class OutOfOrderTests
     {
         using var folder = new TemporaryFolder();
         await BuildByCommandAsync(folder.Path);
+        await ForgetCodeAsync(folder["read-models.db"]);
         await using var shop = await RunningShop.StartWithOperatorAsync(store: book => book.UseEmbedded(folder.Path));
         var projections = shop.Services.GetRequiredService<IProjections>();
         string[] place = ["levels", "--book", shop.Address.GetLeftPart(UriPartial.Authority), "--token", "ada"];
@@ -43,6 +45,15 @@ public sealed class OutOfOrderTests
         await book.Projections.WaitForAsync("levels", await book.SendAsync(new Order("pen", 1), new CommandId(Guid.NewGuid())));
         var records = book.Storage.Value!.Coordinator;
         await records.DeleteAsync(BookKeys.Rules, (await records.ReadAsync(BookKeys.Rules))!.Version);
+    }
+
+    /// <summary>Earlier releases did not record which code has built a read model.</summary>
+    private static async Task ForgetCodeAsync(string path)
+    {
+        await using var file = new SqliteConnection($"Data Source={path};Pooling=False");
+        await file.OpenAsync();
+        await using var drop = new SqliteCommand("DROP TABLE daybook_codes", file);
+        await drop.ExecuteNonQueryAsync();
     }
 
     [Projection("levels")]

@@ -2,7 +2,7 @@ namespace Daybook;
 
 /// <summary>
 /// Declares that a change to a state's <c>Create</c> or <c>Apply</c> methods does not change their results, so existing snapshots stay
-/// valid.
+/// valid. On a projection, it declares the same for the projection's code, so that its read model is kept.
 /// </summary>
 /// <remarks>
 /// The new code must give the same states for all stored events. When Daybook detects a change to this code (the fold), it logs the old and

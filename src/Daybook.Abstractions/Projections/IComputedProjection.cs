@@ -4,21 +4,42 @@ namespace Daybook.Projections;
 internal interface IComputedProjection
 {
     ProjectionId Id { get; }
+
+    /// <summary>A version that must stay although this one replaces it, because a rollback needs it; null for none.</summary>
+    int? KeptVersion { get; }
 }
 
 /// <summary>Sinks, including those of applications, ask <see cref="ProjectionId.Of"/> about a projection's class. While one opens a
-/// computed projection, that gives the id of the instance.</summary>
+/// projection, that gives the version that the book has chosen for it.</summary>
 internal static class ComputedProjections
 {
+    /// <summary>Computed versions have nine digits.</summary>
+    public const int LeastVersion = 100_000_000;
+
+    /// <summary>The version of changed code ends with the last three digits of the declared version.</summary>
+    public const int DeclaredVersions = 1000;
+
+    private const uint Versions = 900_000_000;
+
     [ThreadStatic]
-    private static IComputedProjection? t_opening;
+    private static (Type? Class, ProjectionId Id) t_opening;
 
-    public static ProjectionId? IdOf(Type projection) => t_opening?.GetType() == projection ? t_opening?.Id : null;
+    public static int VersionOf(uint hash) => LeastVersion + (int)(hash % Versions);
 
-    public static T Open<T>(IComputedProjection projection, Func<T> open)
+    /// <summary>A version for code that differs from the first one with its declared version.</summary>
+    public static int VersionOf(uint hash, int declared) =>
+        (VersionOf(hash) / DeclaredVersions * DeclaredVersions) + (declared % DeclaredVersions);
+
+    /// <summary>Whether a stored version can belong to a class with a declared name and version.</summary>
+    public static bool IsVersionOf(ProjectionId stored, ProjectionId declared) => stored == declared || (stored.Name == declared.Name
+        && stored.Version >= LeastVersion && stored.Version % DeclaredVersions == declared.Version % DeclaredVersions);
+
+    public static ProjectionId? IdOf(Type projection) => t_opening.Class == projection ? t_opening.Id : null;
+
+    public static T Open<T>(Type projection, ProjectionId id, Func<T> open)
     {
         var outer = t_opening;
-        t_opening = projection;
+        t_opening = (projection, id);
         try
         {
             return open();

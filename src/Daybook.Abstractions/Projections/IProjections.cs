@@ -74,12 +74,11 @@ public interface IProjections
     void Skip(string projection, Position position);
 
     /// <summary>
-    /// Stops reporting a read model as incomplete when old events were deleted from the given partition before it could apply them. It does
-    /// not restore those events.
+    /// Lets a read model continue without the events that were deleted from the given partition before it could apply them.
     /// </summary>
     /// <remarks>
     /// The book records this for the current version of the projection. It clears <see cref="ProjectionStatus.IsIncomplete"/>, even for
-    /// later rebuilds. A projection parked at truncated records continues.
+    /// later rebuilds.
     /// </remarks>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is a reaction, or belongs to the engine.</exception>
     ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default) =>

@@ -1,7 +1,7 @@
 namespace Daybook.Projections;
 
 /// <summary>
-/// Sets a projection's name and version. Raise the version when its code changes, so that it is rebuilt from the first event.
+/// Sets a projection's name and version.
 /// </summary>
 /// <param name="name">Letters, digits and underscores, starting with a letter; at most 40 characters. Names its tables.</param>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
@@ -11,8 +11,12 @@ public sealed class ProjectionAttribute(string name) : Attribute
     public string Name { get; } = name;
 
     /// <summary>
-    /// The version of the projection's code, at least 1. Raise it to rebuild the read model from the first event. Default 1.
+    /// The version of the projection, at least 1. Raise it to rebuild the read model from the first event. Default 1.
     /// </summary>
+    /// <remarks>
+    /// In SQLite and PostgreSQL, changed code is noticed without it. Documents and table projections are then rebuilt, and other
+    /// projections fail the start until you raise it, or add a <see cref="HarmlessChangeAttribute"/>.
+    /// </remarks>
     public int Version { get; init; } = 1;
 
     /// <summary>
@@ -27,14 +31,14 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// </summary>
     /// <remarks>
     /// An event matches if its stream, or one of its tags, has one of the categories. A build skips the parts of the journal without
-    /// matching events. Changing it needs a new version.
+    /// matching events.
     /// </remarks>
     public string[]? Categories { get; init; }
 
     /// <summary>Limits the projection to these event types, named as in <c>[EventType("opened.v1")]</c>. Default: all types.</summary>
     /// <remarks>
     /// A name also selects the versions of the event that upcasts connect it with. A build skips the parts of the journal without matching
-    /// events. Changing it needs a new version.
+    /// events.
     /// </remarks>
     public string[]? Types { get; init; }
 

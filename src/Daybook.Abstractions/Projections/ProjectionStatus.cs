@@ -81,7 +81,7 @@ public sealed record ProjectionStatus
     /// </summary>
     public int DeadLetters { get; init; }
 
-    /// <summary>Whether the read model is missing events because they were deleted from the event log before it could apply them.</summary>
+    /// <summary>Whether the projection is parked because events were deleted from the event log before it could apply them.</summary>
     /// <remarks>The events were truncated or have expired. The value is false once an operator has accepted the loss.</remarks>
     public bool IsIncomplete => Code == ErrorCode.Truncated && !Projection.IsReaction;
 

@@ -69,7 +69,7 @@ internal sealed partial class HostedOperations(IServiceProvider services, string
     public async Task AcceptOrderAsync(string user, string projection, CancellationToken cancellationToken)
     {
         await RecordAsync(new OperatorAction(user, "accept-order") { Projection = projection }, cancellationToken).ConfigureAwait(false);
-        var request = new AtomicRpc(OrderedSource.First, RunnerCommand.AcceptOrder, projection, default);
+        var request = new AtomicRpc(default, RunnerCommand.AcceptOrder, projection, default);
         await _book.QueryAsync(request, cancellationToken).ConfigureAwait(false);
     }
 

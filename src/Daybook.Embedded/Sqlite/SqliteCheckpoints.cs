@@ -108,23 +108,23 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
         return skipped;
     }
 
-    /// <summary>The versions before this one, when this one has caught up on every partition that any of them has a checkpoint
-    /// of.</summary>
-    /// <param name="session">The transaction.</param>
-    /// <param name="isComputed">Whether versions are hashes, so that a higher one is an earlier one too.</param>
-    internal List<long> Outdated(SqliteSession session, bool isComputed)
+    /// <summary>The versions before this one, when this one has caught up on every partition that any of them has a checkpoint of. A
+    /// computed version is a hash, so it counts as earlier than any other, and as later.</summary>
+    internal List<long> Outdated(SqliteSession session)
     {
         const string sql =
             """
-            SELECT DISTINCT version FROM daybook_checkpoints WHERE projection = ?1 AND version <> ?2 AND version < ?3 AND NOT EXISTS (
-                SELECT 1 FROM daybook_checkpoints AS older
-                WHERE older.projection = ?1 AND older.version <> ?2 AND older.version < ?3 AND NOT EXISTS (
+            WITH older AS (
+                SELECT version, partition FROM daybook_checkpoints
+                WHERE projection = ?1 AND version <> ?2 AND (version < ?2 OR version >= ?3 OR ?2 >= ?3))
+            SELECT DISTINCT version FROM older WHERE NOT EXISTS (
+                SELECT 1 FROM older AS other WHERE NOT EXISTS (
                     SELECT 1 FROM daybook_checkpoints AS mine
-                    WHERE mine.projection = ?1 AND mine.version = ?2 AND mine.partition = older.partition AND mine.caught_up = 1))
+                    WHERE mine.projection = ?1 AND mine.version = ?2 AND mine.partition = other.partition AND mine.caught_up = 1))
             """;
         var versions = new List<long>();
-        var below = isComputed ? long.MaxValue : projection.Version;
-        for (var read = session[sql].Bind(1, projection.Name).Bind(2, projection.Version).Bind(3, below); read.Step();)
+        var read = session[sql].Bind(1, projection.Name).Bind(2, projection.Version).Bind(3, ComputedProjections.LeastVersion);
+        while (read.Step())
             versions.Add(read.Int64(0));
         return versions;
     }

@@ -8,7 +8,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
     where TDocument : class
 {
     private readonly Scheduler _scheduler;
-    private readonly bool _isComputed;
+    private readonly IComputedProjection? _computed;
 
     /// <summary>The batches of all partitions, which are folded together because they may change the same documents.</summary>
     private readonly SqliteGroups<Pending> _batches;
@@ -17,7 +17,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
         : base(database, ProjectionId.Of(projection.GetType()))
     {
         Documents = new(Projection, projection, options);
-        _isComputed = projection is IComputedProjection;
+        _computed = projection as IComputedProjection;
         (_scheduler, _batches) = (options.Scheduler, new(WriteTogetherAsync, options.MaxGroup, options.Scheduler));
     }
 
@@ -147,7 +147,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
 
     private int DropOutdated(SqliteSession session)
     {
-        var versions = Checkpoints.Outdated(session, _isComputed);
+        var versions = Checkpoints.Outdated(session).FindAll(version => version != _computed?.KeptVersion);
         foreach (var version in versions)
         {
             SqliteIndexCatalog.DropAll(session, SqliteSchema.TableOf(Projection.Name, version));

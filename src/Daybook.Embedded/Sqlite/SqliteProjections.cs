@@ -15,7 +15,7 @@ namespace Daybook.Embedded.Sqlite;
 /// projection fills new tables from the first event, and the old tables are dropped when it has caught up.</para>
 /// </remarks>
 public sealed class SqliteProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IPurgingStore, ITenantSink,
+    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, ICodedSink, IPurgingStore, ITenantSink,
         IEventsTableSink, IHasJobs, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
@@ -126,6 +126,12 @@ public sealed class SqliteProjections
         ? []
         : await ReadAsync(session => projections.SelectMany(each => VersionsOf(session, each)), cancellationToken)
             .ConfigureAwait(false);
+
+    async ValueTask<IReadOnlyList<CodeEntry>> ICodedSink.ReadCodesAsync(CancellationToken cancellationToken) =>
+        IsMissing ? [] : await ReadAsync(SqliteCodes.Read, cancellationToken).ConfigureAwait(false);
+
+    ValueTask ICodedSink.AddCodeAsync(Func<IReadOnlyList<CodeEntry>, CodeEntry?> next, CancellationToken cancellationToken) =>
+        Database.Writes.RunAsync(scope => SqliteCodes.Add(scope.Session, next), cancellationToken);
 
     /// <summary>
     /// Waits for the current transaction, if any, and closes the file. Every later call fails with <see cref="ErrorCode.Closed"/>.

@@ -105,6 +105,7 @@ internal sealed class BuildSwitch(PostgresDatabase database, TimeProvider time)
         {
             await BuildViews.ShowInVersionAsync(connection, _schema, row.Key, row.Kind, cancellationToken).ConfigureAwait(false);
             await BuildViews.ShowAsync(connection, _schema, row.Key, cancellationToken).ConfigureAwait(false);
+            await ReplacedViews.GuardAsync(connection, _schema, row.Key.Projection, cancellationToken).ConfigureAwait(false);
         }
         await Wakeups.SendAsync(connection, _schema, cancellationToken).ConfigureAwait(false);
     }

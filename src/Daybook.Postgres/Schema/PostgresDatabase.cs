@@ -57,8 +57,6 @@ internal sealed class PostgresDatabase : IAsyncDisposable
 
     internal SchemaLosses Losses { get; } = new();
 
-    internal ShapeWarnings ShapeWarnings { get; } = new();
-
     /// <summary>Makes the next connection create the schema if it is missing.</summary>
     internal void ForgetSchema() => _migrated = false;
 

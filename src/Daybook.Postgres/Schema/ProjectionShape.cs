@@ -6,7 +6,7 @@ namespace Daybook.Postgres.Schema;
 /// <summary>
 /// A textual fingerprint of a projection: the names of the event types that its class mentions, and the properties of the type it
 /// stores. It is kept with the checkpoints. When the properties change, the version must change. The event types come from IL, which
-/// differs between builds, so a change there is only reported. Releases up to 0.3.0 compare the whole text, so its form must stay.
+/// differs between builds, so they are not compared. Releases up to 0.3.0 compare the whole text, so its form must stay.
 /// </summary>
 internal static partial class ProjectionShape
 {
@@ -26,12 +26,9 @@ internal static partial class ProjectionShape
         return $"events {string.Join(", ", names)}";
     }
 
-    /// <summary>Separates the event types from the rest of "kind: shape", and leaves out the <see cref="AtomicPrefix"/>.</summary>
-    internal static (string Declared, string Events) Split(string code)
-    {
-        code = code.Replace($": {AtomicPrefix}events ", ": events ", StringComparison.Ordinal);
-        return EventList().Match(code) is { Success: true } list ? (code.Remove(list.Index, list.Length), list.Value) : (code, "");
-    }
+    /// <summary>"kind: shape" without the event types and the <see cref="AtomicPrefix"/>.</summary>
+    internal static string DeclaredIn(string code) =>
+        EventList().Replace(code.Replace($": {AtomicPrefix}events ", ": events ", StringComparison.Ordinal), "", count: 1);
 
     // The shape of the events table starts with the same word, and has no such list.
     [GeneratedRegex(@"(?<=^[^:]*: events )(?!table \().*?(?=; |$)")]

@@ -28,23 +28,24 @@ internal sealed partial record RawSetup(long[] Created, long[] Found, bool HasWr
         return new([.. written.Except(before)], [.. named.Intersect(before)], written.Count > 0);
     }
 
-    /// <summary>For a version that has lost its checkpoints, and so gets all events again.</summary>
+    /// <summary>For a version without checkpoints, which gets all events. It may have lost them with its schema.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: its tables may still have their effects.</exception>
-    internal async Task RequireEmptyAsync(NpgsqlConnection connection, BuildKey build, CancellationToken token)
+    internal async Task RequireEmptyAsync(NpgsqlConnection connection, BuildKey build, bool wasStored, CancellationToken token)
     {
         var tables = await connection.QueryAsync(
             "select id::oid::regclass::text from unnest($1) id", row => row.GetString(0), token, Found).ConfigureAwait(false);
         foreach (var table in tables)
         {
             if (await connection.ScalarAsync($"select exists (select from {table})", token).ConfigureAwait(false) is true)
-                throw Refusal(build, $"its table {table} still has rows. Drop or empty all its tables");
+                throw Refusal(build, $"its table {table} has rows. Drop or empty all its tables. If the rows are not the projection's, " +
+                    "do not create that table in the projection");
         }
-        if (!HasWritten && tables.Count == 0)
+        if (wasStored && !HasWritten && tables.Count == 0)
             throw Refusal(build, "it neither creates nor empties its tables. Empty them, and restart the application");
     }
 
     private static DaybookException Refusal(BuildKey build, string why) => new(ErrorCode.Unavailable,
-        $"Projection {build} has lost its checkpoints, and would apply events twice, because {why}.");
+        $"Projection {build} has no checkpoints, and may apply events twice, because {why}.");
 
     /// <summary>The server names a skipped table only in the text of a notice.</summary>
     private static async Task<string[]> SkippedByAsync(NpgsqlConnection connection, Func<ValueTask> create, CancellationToken token)

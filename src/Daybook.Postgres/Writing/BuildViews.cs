@@ -56,7 +56,7 @@ internal static class BuildViews
     }
 
     /// <summary>Repeats the view's options, such as <c>security_invoker</c>, because a replacement resets them.</summary>
-    private static async Task ReplaceAsync(
+    internal static async Task ReplaceAsync(
         NpgsqlConnection connection, string view, string table, CancellationToken cancellationToken, bool drops = false)
     {
         var options = await connection.ScalarAsync(

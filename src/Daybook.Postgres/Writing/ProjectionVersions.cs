@@ -46,9 +46,10 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
     {
         try
         {
-            if (!await HasVersionAsync(connection, target, cancellationToken).ConfigureAwait(false))
-                await RequireApartAsync(connection, target.Build.Projection, cancellationToken).ConfigureAwait(false);
-            return null;
+            if (await HasVersionAsync(connection, target, cancellationToken).ConfigureAwait(false))
+                return null;
+            await RequireApartAsync(connection, target.Build.Projection, cancellationToken).ConfigureAwait(false);
+            return await DependentViews.FindObstacleAsync(connection, _schema, target, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException refusal) when (refusal.Code == ErrorCode.InvalidArgument)
         {
@@ -74,8 +75,11 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
     private async Task MakeRawAsync(NpgsqlConnection connection, IProjectionTarget target, bool isNew, CancellationToken token)
     {
         var setup = await RawSetup.RunAsync(connection, () => target.CreateAsync(connection, token), token).ConfigureAwait(false);
-        if (isNew && database.Losses.WasStored(target.Build.Projection))
-            await setup.RequireEmptyAsync(connection, target.Build, token).ConfigureAwait(false);
+        if (isNew)
+        {
+            var wasStored = database.Losses.WasStored(target.Build.Projection);
+            await setup.RequireEmptyAsync(connection, target.Build, wasStored, token).ConfigureAwait(false);
+        }
         await new RawTables(_schema).RecordAsync(connection, target.Build, setup, token).ConfigureAwait(false);
     }
 
@@ -152,12 +156,9 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
         if (stored is not string code)
             return false;
         var now = $"{target.Kind}: {target.Shape}";
-        var (before, after) = (ProjectionShape.Split(code), ProjectionShape.Split(now));
-        if (before.Declared != after.Declared)
-            throw PostgresErrors.CodeChanged(target.Build.Projection, code, now);
-        if (before.Events != after.Events)
-            database.ShapeWarnings.Add(target.Build.Projection, before.Events, after.Events);
-        return true;
+        return ProjectionShape.DeclaredIn(code) == ProjectionShape.DeclaredIn(now)
+            ? true
+            : throw PostgresErrors.CodeChanged(target.Build.Projection, code, now);
     }
 
     private async ValueTask<Found> CheckAsync(NpgsqlConnection connection, IProjectionTarget target, CancellationToken cancellationToken)

@@ -163,7 +163,10 @@ public sealed class AggregateDeletionTests
         }
         await deleting;
 
-        var accepted = (await Task.WhenAll(sent)).OfType<Outcome.Accepted>().Count();
+        await Task.WhenAny(Task.WhenAll(sent));
+        Assert.All(
+            sent.Where(each => each.IsFaulted), each => Assert.Contains("is being deleted", $"{each.Exception}", StringComparison.Ordinal));
+        var accepted = sent.Count(each => each is { IsCompletedSuccessfully: true, Result: Outcome.Accepted });
         Assert.InRange(accepted, 1, 199);
         await club.ReopenAsync();
         Assert.Equal([accepted], await ClubBook.PointsAsync("bob", club.Book));

@@ -110,6 +110,8 @@ public sealed class TaggedExpiryTests : IAsyncLifetime
         var seen = new ConcurrentQueue<int>();
         await using var services = new ServiceCollection().AddSingleton(seen).BuildServiceProvider();
         _book = await Builder().AddProjection<Lines, Line>().AddReaction<Kitchen>().OpenAsync(services);
+        await Wait.UntilAsync(() => _book.Projections.Status.Any(status => status.IsIncomplete), "the new projection has parked");
+        await _book.Projections.AcceptIncompleteAsync("lines", default);
         using var limit = new CancellationTokenSource(Wait.Limit);
 
         Assert.Equal([1, 2], Items(await _book.Streams.SubscribeAsync(cancellationToken: limit.Token).Take(2).ToListAsync()));

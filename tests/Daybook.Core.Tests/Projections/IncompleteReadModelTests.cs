@@ -12,9 +12,10 @@ namespace Daybook.Core.Tests.Projections;
 public sealed class IncompleteReadModelTests
 {
     private readonly ManualTime _time = new();
-    private readonly ReleasedBook _book = new(builder => builder.AddHandlers(typeof(PotHandlers)).Configure(o => o.Partitions = 1));
+    private readonly ReleasedBook _book = new(builder => builder.AddHandlers(typeof(PotHandlers)));
     private readonly LogLines _log = new();
     private MemoryProjections _sink = new();
+    private int _partitions = 1;
 
     [Fact]
     public async Task Read_model_that_had_the_events_before_they_expired_is_complete()
@@ -28,22 +29,35 @@ public sealed class IncompleteReadModelTests
         Assert.Empty(await _book.Records.ListAsync(BookKeys.Incomplete));
     }
 
-    [Fact]
-    public async Task Rebuild_without_expired_events_is_reported_even_after_a_restart()
+    [Theory, InlineData(1), InlineData(4)]
+    public async Task Rebuild_without_expired_events_answers_no_query_even_after_a_restart(int partitions)
     {
-        var last = await ExpireAsync();
+        _partitions = partitions;
+        await ExpireAsync();
         _sink = new();
 
         for (var start = 0; start < 2; start++)
         {
             await using var book = await OpenAsync<PotSums>();
-            await book.ProjectedAsync(last);
 
-            Assert.Equal((-30, true), (await book.SumAsync("a"), book.Projections.Status[0].IsIncomplete));
-            var trouble = Assert.Single(new ProgressWatch(_time).Look(book.Partitions, book.Projections.Status));
-            Assert.Contains("projections accept pots", $"{trouble.Value}", StringComparison.Ordinal);
+            var refused = await Assert.ThrowsAsync<DaybookException>(() => book.SumAsync("a"));
+
+            Assert.Contains("projections accept pots", refused.Message, StringComparison.Ordinal);
+            Assert.Contains(book.Projections.Status, status => status.IsIncomplete);
         }
-        Assert.Equal("""{"format":1,"projections":[{"name":"pots","version":1,"firstBuild":1}]}""", await RecordAsync());
+    }
+
+    [Fact]
+    public async Task Build_that_an_earlier_release_left_incomplete_answers_only_once_that_is_accepted()
+    {
+        await ExpireAsync();
+        await new IncompleteRecord(_book.Records, default).MarkAsync(new(PotSums.Name, 1), build: 1, default);
+        await using var book = await OpenAsync<PotSums>();
+
+        await Assert.ThrowsAsync<DaybookException>(() => book.SumAsync("a"));
+        await book.Projections.AcceptIncompleteAsync(PotSums.Name, default);
+
+        Assert.Equal(970, await book.SumAsync("a"));
     }
 
     [Fact]
@@ -71,7 +85,7 @@ public sealed class IncompleteReadModelTests
         await _book.Records.PutAsync(record.Key, withGaps.ToBytes(), record.Version, default);
 
         await using var book = await OpenAsync<PotSums>();
-        await book.ProjectedAsync(await book.FillAsync("a", -30));
+        await Assert.ThrowsAsync<DaybookException>(async () => await book.ProjectedAsync(await book.FillAsync("a", -30)));
 
         Assert.True(book.Projections.Status[0].IsIncomplete);
     }
@@ -83,9 +97,9 @@ public sealed class IncompleteReadModelTests
         _sink = new();
         await using (var book = await OpenAsync<PotSums>())
         {
-            await book.ProjectedAsync(last);
+            await Assert.ThrowsAsync<DaybookException>(() => book.ProjectedAsync(last));
             await book.Projections.AcceptIncompleteAsync(PotSums.Name, default);
-            Assert.Null(book.Projections.Status[0].Error);
+            Assert.Equal(-30, await book.SumAsync("a"));
         }
         Assert.Equal("""{"format":1,"projections":[{"name":"pots","version":1,"firstBuild":1,"accepted":true}]}""", await RecordAsync());
 
@@ -120,7 +134,8 @@ public sealed class IncompleteReadModelTests
     [InlineData(PotSums.Name, 1, ErrorCode.InvalidArgument)]
     public async Task Only_a_read_model_of_the_application_can_be_accepted(string name, int partition, ErrorCode code)
     {
-        await using var book = await _book.Builder().AddProjection<PotSums, PotSum>().AddTimers().OpenAsync();
+        await using var book = await _book.Builder().Configure(o => o.Partitions = 1).AddProjection<PotSums, PotSum>().AddTimers()
+            .OpenAsync();
 
         var refused = await Assert.ThrowsAsync<DaybookException>(
             async () => await book.Projections.AcceptIncompleteAsync(name, new PartitionId(partition)));
@@ -159,12 +174,13 @@ public sealed class IncompleteReadModelTests
     {
         _sink = new();
         await using var book = await OpenAsync<TProjection>();
-        await book.ProjectedAsync(last);
+        await Record.ExceptionAsync(() => book.ProjectedAsync(last));
         return book.Projections.Status[0].IsIncomplete;
     }
 
     private ValueTask<Book> OpenAsync<TProjection>()
         where TProjection : PotSums => _book.Builder().UseProjectionSink(_ => new(_sink)).AddProjection<TProjection, PotSum>()
+        .Configure(o => o.Partitions = _partitions)
         .WithRetention(r => r.Category<Pot>(Retention.For(TimeSpan.FromDays(30)))).OpenAsync(time: _time, logging: _log);
 
     private async Task<string> RecordAsync() => Encoding.UTF8.GetString((await _book.Records.ReadAsync("incomplete/0"))!.Value.Span);

@@ -56,7 +56,7 @@ public sealed class RunnerJobTests
         using var ownership = new CancellationTokenSource();
         await using var runs = new Runs { Unknown = { nameof(Added) } };
         _feed.Append("s", new Added(1, "a"));
-        await runs.Host.AttachAsync(_feed, null, null, ownership.Token, Runs.Limit);
+        await runs.Host.AttachAsync(_feed, null, ownership.Token, Runs.Limit);
         await runs.Host.Context.Jobs.SettledAsync(Runs.Limit);
 
         var job = Assert.Single(runs.Host.Context.Jobs.Status());

@@ -20,7 +20,7 @@ public sealed class StandInWaitTests
             Context = { Watch = SinkWatch.Of(sink) },
         };
         var incomplete = new IncompleteRecord(book.Storage.Value!.Coordinator, filled.Partition);
-        Assert.True(await host.StandInAsync(PotSums.Name, book.OwnerOf(filled.Partition).Feed, incomplete, new OrderedSource(1), default));
+        Assert.True(await host.StandInAsync(PotSums.Name, book.OwnerOf(filled.Partition).Feed, incomplete, default));
         await Wait.UntilAsync(
             () => host.Status is [{ State: ProjectionState.Running } status] && status.Checkpoint > filled.Offset, "it has caught up");
         using var limit = new CancellationTokenSource(Wait.Limit);

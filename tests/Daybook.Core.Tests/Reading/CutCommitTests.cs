@@ -46,7 +46,7 @@ public sealed class CutCommitTests
         Assert.IsType<Outcome.Accepted>(await book.Send(new Move(from, to, 5)));
         await ReadingBed.AppendAsync(book, filler, bytes: 25_000); // fills the ledger
         var kept = await ReadingBed.AppendAsync(book, filler);
-        var position = await book.Streams.HeadAsync();
+        var position = new BookPosition(book.Storage.Value!.Id, [.. book.Partitions.Select(each => new ReadPlace(each.Head!.Value))]);
         _transport.Release();
         Assert.Equal(5, await book.AmountOf(to));
         await Task.WhenAll(Enumerable.Range(0, 1100).Select(_ => ReadingBed.AppendAsync(book, filler)));

@@ -23,7 +23,6 @@ public sealed class ReadAfterReplyTests : IPartitionNetwork
     private Book _owner = null!, _peer = null!;
     private FaultyLedgerStore _ledgers = null!;
     private DaybookException? _refusal;
-    private int _barriers;
 
     public static IEnumerable<object[]> Reads =>
         from read in (string[])["all", "category", "partition", "head", "streams", "transactions"]
@@ -41,23 +40,23 @@ public sealed class ReadAfterReplyTests : IPartitionNetwork
     });
 
     [Theory, InlineData("all", "owner"), InlineData("all", "client"), InlineData("streams", "owner"), InlineData("streams", "peer")]
-    public void Read_ends_although_the_commit_never_arrives(string read, string process) => Run(async () =>
+    public void Read_fails_if_the_commit_never_arrives(string read, string process) => Run(async () =>
     {
-        var start = _scheduler.Time.GetTimestamp();
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => CountAsync(read, StreamsIn(process)));
 
-        Assert.Equal(0, await CountAsync(read, StreamsIn(process)));
-        Assert.InRange(_scheduler.Time.GetElapsedTime(start).TotalSeconds, 5, 6);
+        Assert.Equal(ErrorCode.Unavailable, refused.Code);
+        Assert.Contains("could lack acknowledged events", refused.Message, StringComparison.Ordinal);
     });
 
     [Fact]
-    public void Read_does_not_wait_for_a_coordinator_without_an_owner() => Run(
+    public void Read_fails_at_once_while_the_coordinator_has_no_owner() => Run(
         async () =>
         {
             await _owner.Node.StopAsync(default);
             await Task.Delay(TimeSpan.FromSeconds(2), _scheduler.Time);
             var start = _scheduler.Time.GetTimestamp();
 
-            Assert.Equal(0, await CountAsync("all", _owner.Streams));
+            Assert.True((await Assert.ThrowsAsync<DaybookException>(() => CountAsync("all", _owner.Streams))).IsTransient);
             Assert.InRange(_scheduler.Time.GetElapsedTime(start).TotalSeconds, 0, 1);
         },
         hasNetwork: false);
@@ -116,17 +115,6 @@ public sealed class ReadAfterReplyTests : IPartitionNetwork
     });
 
     [Fact]
-    public void Read_continues_at_once_if_the_owner_is_too_old_to_wait() => Run(async () =>
-    {
-        _refusal = new(ErrorCode.Corrupted, $"A request is damaged: its kind is {(byte)RpcKind.Barrier}.");
-        var start = _scheduler.Time.GetTimestamp();
-
-        Assert.Equal(3, await StreamsIn("client").ReadAllAsync().CountAsync());
-        Assert.InRange(_scheduler.Time.GetElapsedTime(start).TotalSeconds, 0, 1);
-        Assert.Equal(2, _barriers); // one for each partition
-    });
-
-    [Fact]
     public void Read_asks_an_overloaded_owner_again() => Run(async () =>
     {
         _refusal = new(ErrorCode.Overloaded, "Too many requests are under way.");
@@ -143,7 +131,6 @@ public sealed class ReadAfterReplyTests : IPartitionNetwork
     {
         if (RpcFrame.KindOf(request) != RpcKind.Barrier || _refusal is null)
             return _owner.Node.AnswerAsync(request);
-        _barriers++;
         return new(ResponseError.ToBytes(_refusal));
     }
 

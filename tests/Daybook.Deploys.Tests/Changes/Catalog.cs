@@ -126,13 +126,12 @@ internal static class Catalog
 
     private static Change[] Consumers() =>
     [
-        .. Under(new("**projection:** add, rename or remove one, or change it and raise its `Version`", Effect.Works),
+        .. Under(new("**projection:** add, rename, remove or change one", Effect.Works),
             new("add projection", r => r with { Projections = [.. r.Projections, new("sums")] }),
             new("rename projection", r => WithFirst(r, r.Projections[0] with { Name = "funds" })),
             new("remove projection", r => r with { Projections = r.Projections[1..] }) { BlocksOthers = true },
-            new("retype projection in a new version", r => WithFirst(r, r.Projections[0] with { Type = "string", Version = 2 }))),
-        .. Under(new("**projection:** change its document in PostgreSQL, and keep its `Version`", Effect.Refused, "Raise the version"),
-            new Change("retype projection", r => WithFirst(r, r.Projections[0] with { Type = "decimal" }))),
+            new("retype projection in a new version", r => WithFirst(r, r.Projections[0] with { Type = "string", Version = 2 })),
+            new("retype projection", r => WithFirst(r, r.Projections[0] with { Type = "decimal" }))),
         .. Under(new("**reaction:** add one", Effect.Works),
             new Change("add reaction", r => r with { Reactions = [.. r.Reactions, "alerts"] })),
         .. Under(new("**reaction:** rename one", Effect.Refused, "keep its stored name"),

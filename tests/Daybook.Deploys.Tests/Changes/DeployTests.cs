@@ -22,7 +22,7 @@ public sealed class DeployTests(DeployServer server, ITestOutputHelper output) :
     [SkippableTheory(typeof(MissingToolException))]
     [InlineData(Topology.Replicas, "add reaction + add member to a command + add projection + add timer, rename state, reorder key")]
     [InlineData(Topology.Silos, "retype member of a state + add member to an event + remove member of a command, rename timer")]
-    [InlineData(Topology.Silos, "reorder state parameters, rename reaction")]
+    [InlineData(Topology.Silos, "reorder state parameters + retype projection, rename reaction")]
     [InlineData(Topology.Replicas, "replace member of an event, add member to an event and set it")]
     public async Task Chosen_changes_keep_the_results(Topology topology, string releases)
     {

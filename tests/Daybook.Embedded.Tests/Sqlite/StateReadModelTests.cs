@@ -1,4 +1,9 @@
 using System.Globalization;
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Memory;
+using Daybook.Projections;
 using Microsoft.Data.Sqlite;
 
 namespace Daybook.Embedded.Tests.Sqlite;
@@ -27,6 +32,31 @@ public sealed class StateReadModelTests : IDisposable
         }
         Assert.NotEqual(versions[0], versions[1]);
         Assert.Equal(versions[0], versions[2]);
+    }
+
+    [Fact]
+    public async Task Build_by_partition_stays_for_a_rollback_until_the_upgrade_is_finalized()
+    {
+        var records = new MemoryCoordinator();
+        var ledgers = new MemoryLedgerStore();
+        await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new(BookLevels.V06)));
+        await using (var old = await OpenAsync(ProjectionOrder.ByPartition))
+            await old.SendAsync(new Weigh("flour", 5), new CommandId(Guid.NewGuid()));
+
+        await using (var upgraded = await OpenAsync(ProjectionOrder.Automatic))
+        {
+            Assert.Equal(5, await upgraded.ReadModel<Sack>().Query().SumAsync(sack => sack.Grams));
+            await Wait.UntilAsync(() => upgraded.Projections.Status.All(each => each.State == ProjectionState.Running), "it caught up");
+            Assert.Equal(2, StoredVersions()!.Split(',').Length);
+            await upgraded.Admin.FinalizeUpgradeAsync();
+        }
+
+        await using var finalized = await OpenAsync(ProjectionOrder.Automatic);
+        await Wait.UntilAsync(() => StoredVersions()!.Split(',').Length == 1, "the old build was dropped");
+
+        ValueTask<Book> OpenAsync(ProjectionOrder order) => new DaybookBuilder().UseEmbedded(_folder.Path)
+            .UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(records)).AddHandlers(typeof(Handlers))
+            .AddUpcast<Weighed, WeighedInGrams>(old => new(old.Units)).AddReadModel<Sack>(repliesWait: true, order: order).OpenAsync();
     }
 
     private string? StoredVersions()

@@ -31,7 +31,7 @@ public sealed class EveryBuildTests
         string[] Logging(string text) => [.. ApplicationBuilds.Names.Where(build => logs[build].Contains(text, StringComparison.Ordinal))];
         Assert.Equal(["trimmed"], Logging("does not index 'receipt => receipt.Total'"));
         Assert.Empty(Logging("does not index 'receipt => receipt.IsLarge'"));
-        Assert.Equal(ApplicationBuilds.Names, Logging("mentions the event types"));
+        Assert.Contains("release", Logging("so it is rebuilt as version"));
         Assert.Contains("release", Logging("The fold of Till has changed"));
         Assert.DoesNotContain("coverlet", Logging("The fold of Till")); // it follows the Debug build, and has the same fold
     }

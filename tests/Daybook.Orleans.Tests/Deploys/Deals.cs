@@ -58,6 +58,10 @@ public abstract class Lines(Brake brake, int version) : IDocumentProjection<Line
 [Projection("lines")]
 public sealed class Lines1(Brake brake) : Lines(brake, 1);
 
+/// <summary>Other code with the same declared version.</summary>
+[Projection("lines")]
+public sealed class ChangedLines(Brake brake) : Lines(brake, 3);
+
 [Projection("lines", Version = 2)]
 public sealed class Lines2(Brake brake) : Lines(brake, 2);
 

@@ -40,6 +40,26 @@ public sealed class NewVersionTests(DeployServer server, ITestOutputHelper outpu
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task Changed_code_without_a_raised_version_rolls_forward_and_back_and_mixes_no_documents()
+    {
+        await using var deployment = Deployment.On(await server.DatabaseAsync(), Topology.Replicas);
+        var old = await deployment.StartReadyAsync(s_old);
+        await old.SignAsync(0, 10);
+
+        var next = await deployment.StartReadyAsync(book => book.AddProjection<ChangedLines, Line>());
+        await next.SignAsync(10, 1);
+        Assert.Equal(22, await next.Lines.Query().Where(line => line.Version == 3).CountAsync());
+        Assert.Equal(22, await old.Lines.Query().Where(line => line.Version == 1).CountAsync());
+        await deployment.StopAsync(old);
+        await Wait.UntilAsync(async () => await deployment.ShownVersionAsync() == 3, "the view showed the changed code");
+        await next.SignAsync(11, 1);
+
+        var back = await deployment.StartReadyAsync(s_old);
+        Assert.Equal(24, await back.CountAsync());
+        Assert.Equal(24, await back.Lines.Query().Where(line => line.Version == 1).CountAsync());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Parked_version_stalls_the_deploy_only_if_the_application_has_asked_for_that()
     {
         await using var deployment = Deployment.On(await server.DatabaseAsync(), Topology.Replicas);

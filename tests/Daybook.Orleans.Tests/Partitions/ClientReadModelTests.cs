@@ -1,6 +1,7 @@
 using Daybook.Hosting;
 using Daybook.Memory;
 using Daybook.Orleans.Silo;
+using Daybook.Postgres;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Servers.Debian;
@@ -29,6 +30,33 @@ public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest
             await client.Services.GetRequiredService<IProjections>().WaitForAsync("purse_totals", filled.Position);
             Assert.Equal(new PurseTotal(i + 1, 1), await client.Services.GetRequiredService<IReadModel<PurseTotal>>().GetAsync($"p{i}"));
         }
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Integration]
+    public async Task Client_follows_the_silos_to_changed_code()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        var isChanged = false;
+        await using var cluster = new MemoryCluster(book => _ = isChanged
+            ? book.UsePostgresProjections(postgres.ConnectionString).AddProjection<DoubledTotals, PurseTotal>()
+            : book.UsePurseTotals(postgres.ConnectionString));
+        await cluster.AddPlainAsync();
+        var old = await cluster.AddAsync();
+        var client = await cluster.ConnectAsync();
+        var totals = client.Services.GetRequiredService<IReadModel<PurseTotal>>();
+        await MemoryCluster.BookOf(client).SendAsync(new Fill("p", 5), CommandId.From("fill", "1"));
+        Assert.Equal(5, (await totals.GetAsync("p"))!.Coins);
+
+        isChanged = true;
+        await cluster.AddAsync();
+        await cluster.RemoveAsync(old);
+        await MemoryCluster.BookOf(client).SendAsync(new Fill("p", 1), CommandId.From("fill", "2"));
+
+        PurseTotal? total = null;
+        await Wait.UntilAsync(
+            async () => await Record.ExceptionAsync(async () => total = await totals.GetAsync("p")) is null && total!.Coins != 6,
+            "the client read the new version");
+        Assert.Equal(12, total!.Coins);
     }
 
     [Fact, Soak]
@@ -88,5 +116,14 @@ public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest
         var refused = Assert.Throws<DaybookException>(
             () => Host.CreateApplicationBuilder().AddDaybookClient(book => book.AddProjection<PurseTotals, PurseTotal>()));
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+    }
+
+    [Projection("purse_totals")]
+    public sealed class DoubledTotals : IDocumentProjection<PurseTotal>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Changed ? [projected.Recorded.Stream.Key] : [];
+
+        public PurseTotal? Apply(string key, PurseTotal? document, ProjectedEvent projected) =>
+            new((document?.Coins ?? 0) + (2 * ((Changed)projected.Body).By), (document?.Changes ?? 0) + 1);
     }
 }

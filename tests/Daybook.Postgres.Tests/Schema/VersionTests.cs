@@ -2,7 +2,6 @@ using Daybook.Memory;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
-using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Testing.Compliance;
 
@@ -29,37 +28,37 @@ public sealed class VersionTests(SharedPostgres postgres)
     }
 
     [SkippableFact(typeof(MissingToolException)), Integration]
-    public async Task Code_that_mentions_other_events_runs_with_one_warning_and_leaves_the_shape_for_a_rollback()
+    public async Task Code_that_mentions_other_events_runs_and_leaves_the_shape_for_a_rollback()
     {
         var database = await postgres.DatabaseAsync();
         await using var sinks = new Sinks();
         await sinks.Open(database).Writer(new MoreEvents()).StartAsync(default, new Epoch(1));
         await Sql.ExecuteAsync(database, "delete from daybook.checkpoints");
-        using var log = new LogLines();
 
         await using var book = await new DaybookBuilder().UseMemory().UsePostgresProjections(database).Configure(o => o.Partitions = 2)
-            .AddProjection<Before, Money>().OpenAsync(logging: log);
+            .AddProjection<Before, Money>().OpenAsync();
 
         Assert.Null(await book.ReadModel<Money>().GetAsync("all"));
-        Assert.Single(log.Lines, line => line.Contains("was stored with [test.paid.v1, test.refunded.v1]", StringComparison.Ordinal));
         Assert.Contains("test.refunded.v1", await Sql.QueryAsync(database, "select shape from daybook.projections"),
             StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("raw: events a, b", "raw: events ", "a, b")]
-    [InlineData("raw: events ; Row { Id: Int32 }", "raw: events ; Row { Id: Int32 }", "")]
-    [InlineData("table: atomic; events a; table (id text)", "table: events ; table (id text)", "a")]
-    [InlineData("table: events table (id text)", "table: events table (id text)", "")]
-    public void Only_the_event_types_of_a_shape_are_inferred(string code, string declared, string events) =>
-        Assert.Equal((declared, events), ProjectionShape.Split(code));
+    [InlineData("raw: events a, b", "raw: events ")]
+    [InlineData("raw: events ; Row { Id: Int32 }", "raw: events ; Row { Id: Int32 }")]
+    [InlineData("table: atomic; events a; table (id text)", "table: events ; table (id text)")]
+    [InlineData("table: events table (id text)", "table: events table (id text)")]
+    public void Only_the_event_types_of_a_shape_are_inferred(string code, string declared) =>
+        Assert.Equal(declared, ProjectionShape.DeclaredIn(code));
 
     [SkippableFact(typeof(MissingToolException)), Integration]
-    public async Task Release_that_changes_a_document_without_a_new_version_fails_its_start_while_the_old_one_owns_the_book()
+    public async Task Release_that_would_adopt_a_build_with_another_document_fails_its_start_while_the_old_one_owns_the_book()
     {
         var database = await postgres.DatabaseAsync();
         var (ledgers, records) = (new MemoryLedgerStore(), new MemoryCoordinator());
         await using var owner = await Builder().AddProjection<Before, Money>().OpenAsync();
+        await owner.ReadModel<Money>().GetAsync("all");
+        await Sql.ExecuteAsync(database, "drop table daybook.codes"); // as if an earlier release were the owner
 
         await using var next = Builder().AddProjection<OtherDocument, OtherMoney>().Start();
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Embedded;
+using Daybook.Embedded.Sqlite;
 using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Servers;
@@ -22,12 +22,9 @@ public sealed class OrderRuleTests : IDisposable
     }
 
     [Theory, InlineData(1), InlineData(8)]
-    public async Task Build_runs_by_command_whatever_its_code_reads(int partitions)
+    public async Task Build_runs_by_command(int partitions)
     {
-        await using (var first = await OpenAsync<ChainProjection>(partitions))
-            await RingAsync(first);
-
-        await using var book = await OpenAsync<ReadsPositions>(partitions);
+        await using var book = await OpenAsync<ChainProjection>(partitions);
 
         Assert.Equal(await RingAsync(book), Chain.Of(await Bells.ByCommandAsync(book)));
         Assert.Empty(ProblemsOf(book));
@@ -36,7 +33,7 @@ public sealed class OrderRuleTests : IDisposable
     [Theory, InlineData(false), InlineData(true)]
     public async Task Failing_event_stops_all_partitions(bool failsInParticipant)
     {
-        await using var book = await OpenAsync<ReadsPositions>();
+        await using var book = await OpenAsync<ChainProjection>();
         var before = await RingAsync(book);
         await book.SendAsync<object>(failsInParticipant ? new RingBoth(1, 2, -2) : new Ring(2, -1), new(Guid.NewGuid()));
         await SendAsync(book);
@@ -51,21 +48,17 @@ public sealed class OrderRuleTests : IDisposable
     }
 
     [Fact]
-    public async Task Record_of_an_operators_action_does_not_take_a_parked_build_out_of_the_order()
+    public async Task Build_in_order_stops_as_a_whole_although_its_projection_asks_for_no_order()
     {
-        await using var book = await OpenLeavableAsync();
-        var failing = Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Ring(2, -1), new(Guid.NewGuid()))).Position;
-        await Wait.UntilAsync(() => book.Projections.Status.Any(status => status.ParkedAt is not null), "it is parked");
+        await BuildAsync("runs ByRecord");
+        await using var book = await OpenAsync<ParallelChainProjection>();
 
-        EventData[] action = [new(OperatorAction.Type, "{}"u8.ToArray())];
-        var recorded = await book.Streams.AppendAsync(OperatorAction.Stream, ExpectedVersion.Any, action, new(Guid.NewGuid()));
-        var position = Assert.IsType<Outcome.Accepted>(recorded).Position;
-        Assert.NotEqual(failing.Partition, position.Partition);
-        await book.Projections.WaitForAsync("chain", position);
+        await book.SendAsync(new Ring(2, -1), new(Guid.NewGuid()));
+        await SendAsync(book);
+
+        await Wait.UntilAsync(() => book.Projections.Status.All(status => status.State == ProjectionState.Parked), "all are parked");
         Skip(book);
-
         Assert.Equal(await RingAsync(book), Chain.Of((await Bells.ByRecordAsync(book)).Where(each => each.Command != -1)));
-        Assert.DoesNotContain(book.Projections.Status, status => status.HasLeftOrder);
     }
 
     [Theory, InlineData("runs ByPartition"), InlineData("runs ByRecord"), InlineData("has left the order")]
@@ -73,7 +66,7 @@ public sealed class OrderRuleTests : IDisposable
     {
         await BuildAsync(cause);
 
-        await RefusedAsync(OpenAsync<ReadsPositions>(), $"{cause}. Set Order");
+        await RefusedAsync(OpenAsync<ChainProjection>(), $"{cause}. Set Order");
 
         await using var book = await OpenAsync<ParallelChainProjection>();
         await RingAsync(book);
@@ -89,9 +82,9 @@ public sealed class OrderRuleTests : IDisposable
             await Wait.UntilAsync(() => first.Projections.Status.Count(each => each.State == ProjectionState.Running) == 16, "both run");
         }
 
-        var refusal = await Assert.ThrowsAsync<DaybookException>(OpenBothAsync<ReadsPositions, OrderedMarks>);
+        var refusal = await Assert.ThrowsAsync<DaybookException>(OpenBothAsync<ChainProjection, OrderedMarks>);
 
-        Assert.Contains($"'{typeof(ReadsPositions)}'", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"'{typeof(ChainProjection)}'", refusal.Message, StringComparison.Ordinal);
         Assert.Contains($"'{typeof(OrderedMarks)}'", refusal.Message, StringComparison.Ordinal);
 
         Task<Book> OpenBothAsync<TChain, TMarks>()
@@ -136,18 +129,13 @@ public sealed class OrderRuleTests : IDisposable
     [Fact]
     public Task Sink_without_an_order_is_refused() => RefusedAsync(
         new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(new Testing.Clusters.HastyProjections(new())))
-            .AddHandlers(typeof(Bells)).AddProjection<ReadsPositions, Chain>().OpenAsync().AsTask(),
+            .AddHandlers(typeof(Bells)).AddProjection<ChainProjection, Chain>().OpenAsync().AsTask(),
         "cannot store one position");
 
     [Fact]
     public async Task Build_that_has_left_the_order_is_reported_until_it_is_accepted()
     {
-        await new IncompleteRecord(_records, default).AcceptOrderAsync(new("chain", 1), 1, default); // for a file that was deleted since
-        await using (var first = await OpenLeavableAsync())
-        {
-            await RefusedAsync(first.Projections.AcceptOrderAsync("chain").AsTask(), "nothing to accept");
-            await LeaveOrderAsync(first);
-        }
+        await BuildAsync("has left the order");
         await ForgetRulesAsync();
         await using (var second = await OpenAsync<Acknowledged>())
         {
@@ -178,13 +166,15 @@ public sealed class OrderRuleTests : IDisposable
     private static void Skip(Book book) =>
         book.Projections.Skip("chain", Assert.Single(book.Projections.Status, status => status.ParkedAt is not null).ParkedAt!.Position);
 
-    private static async Task LeaveOrderAsync(Book book)
+    /// <summary>Marks the build as releases up to 0.6.0 did when its other partitions passed a parked one.</summary>
+    private async Task LeaveOrderAsync(Guid book, Epoch epoch)
     {
-        await book.SendAsync(new Ring(2, -1), new(Guid.NewGuid()));
-        await SendAsync(book);
-        await Wait.UntilAsync(() => book.Projections.Status[0].HasLeftOrder, "other partitions have continued");
-        Skip(book);
-        await book.WaitUntilSettledAsync();
+        await using var sink = new SqliteProjections(new() { Path = Path.Combine(_folder.FullName, "read-models.db") });
+        sink.Bind(book);
+        var writer = (IAtomicWriter)sink.Writer(new Sequenced());
+        var position = await writer.ReadPositionAsync();
+        var nothing = new ProjectionBatch(default, epoch, default, default, []);
+        await writer.ApplyAsync(new AtomicBatch(nothing, [], position, StoredOrder.Left + position[StoredOrder.Left.Length..]));
     }
 
     private static async Task SendAsync(Book book)
@@ -204,24 +194,14 @@ public sealed class OrderRuleTests : IDisposable
     /// <returns>The rows of the build.</returns>
     private async Task<Chain?> BuildAsync(string kind)
     {
-        await using var book = await (kind switch
-        {
-            "runs ByPartition" => OpenAsync<ParallelChainProjection>(),
-            "runs ByRecord" => OpenAsync<Sequenced>(),
-            _ => OpenLeavableAsync(),
-        });
+        var book = await (kind == "runs ByPartition" ? OpenAsync<ParallelChainProjection>() : OpenAsync<Sequenced>());
+        var rows = await RingAsync(book);
+        var epoch = book.Projections.Status[0].Epoch;
+        var id = (await book.Streams.HeadAsync()).Book;
+        await book.DisposeAsync();
         if (kind == "has left the order")
-            await LeaveOrderAsync(book);
-        return await RingAsync(book);
-    }
-
-    /// <summary>A build by record continues for a projection that asks for no order, and then passes a parked partition.</summary>
-    private async Task<Book> OpenLeavableAsync()
-    {
-        await BuildAsync("runs ByRecord");
-        var book = await OpenAsync<ParallelChainProjection>();
-        await book.WaitUntilSettledAsync();
-        return book;
+            await LeaveOrderAsync(id, epoch);
+        return rows;
     }
 
     /// <summary>Leaves the book as one that 0.6.0 has used.</summary>
@@ -247,13 +227,6 @@ public sealed class OrderRuleTests : IDisposable
 
     [Projection("marks")]
     private sealed class OrderedMarks : Marks;
-
-    [Projection("chain")]
-    private sealed class ReadsPositions : ChainProjection, IDocumentProjection<Chain>
-    {
-        IEnumerable<string> IDocumentProjection<Chain>.KeysOf(ProjectedEvent projected) =>
-            projected.Recorded.Position.Offset.Value >= 0 ? [Chain.Key] : [];
-    }
 
     [Projection("chain", Order = ProjectionOrder.ByCommand)]
     private sealed class Declared : ChainProjection;

@@ -123,8 +123,8 @@ public sealed partial class DaybookBuilder
         return new ReadModelPlan
         {
             Sink = _sink ?? (_ => new(new MemoryProjections(json))),
-            Projections = (sink, time, owner) =>
-                [.. projections.Open(sink, new(services, scheduler, time, owner) { WrapReaction = Setup.WrapReaction, Models = models })],
+            Projections = (sink, parts) =>
+                [.. projections.Open(sink, parts with { Services = services, WrapReaction = Setup.WrapReaction, Models = models })],
             Options = _projectionOptions,
             Documents = projections.Documents,
             Names = [.. projections.Names.Select(each => each.Name)],

@@ -17,8 +17,8 @@ public static class ReadModelBuilderExtensions
     /// <param name="builder">The book.</param>
     /// <param name="repliesWait">See <see cref="ProjectionAttribute.RepliesWait"/>.</param>
     /// <param name="indexes">Declares its indexes, as <see cref="IIndexedProjection{TDocument}.DeclareIndexes"/> does.</param>
-    /// <param name="order">With <see cref="ProjectionOrder.ByCommand"/>, queries see whole transactions. By default it runs by partition,
-    /// unless tags name the state. Changing it rebuilds the read model.</param>
+    /// <param name="order">By default, queries see whole transactions. With <see cref="ProjectionOrder.ByPartition"/> they do not,
+    /// and it cannot be built once events are gone. That has no effect if tags name the state. Changing it rebuilds the read model.</param>
     /// <param name="name">The projection's name. Default: the aggregate's category, with underscores for hyphens.</param>
     /// <param name="revision">Change it to rebuild the read model although the code is the same.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is not allowed, or the state was added twice.

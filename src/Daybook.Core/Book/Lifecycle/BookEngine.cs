@@ -18,7 +18,6 @@ internal sealed class BookEngine
     private readonly BookClosing _closing = new();
     private readonly BookAgreement _agreement;
     private readonly MessageCodec _codec;
-    private readonly OrderedSource _journals;
     private readonly ProjectionLeads _leads;
 
     /// <param name="plan">What the book is started with.</param>
@@ -42,9 +41,8 @@ internal sealed class BookEngine
             Recovery = plan.Features.Services.Find<ICutRecovery>,
         });
         var readModels = Parts.Own(new ReadModels(ReadModelsOfBook(), _readiness, _closing, time, plan.Logging));
-        _journals = new OrderedSource(options.Partitions);
         Projections = Parts.Own(
-            new BookProjections(new ProjectionSet(readModels, Progress, _journals), Progress, options.Partitions, _closing));
+            new BookProjections(new ProjectionSet(readModels, Progress), Progress, options.Partitions, _closing));
         Services = NewServices(new HeadMemory(Plan.PartitionMemory.Now.Shares, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
         Router = Parts.Own(new PartitionRouter(Services,
@@ -76,7 +74,6 @@ internal sealed class BookEngine
                 Closing = Router.Closing,
             });
         Projections.Owners = partitions;
-        _journals.Connect(OrderedReaders(), partitions, Router);
         Node = NewNode(remote);
         Deploys = NewDeploys(readModels);
         plan.Jobs.IncludeJobsOf(Network);
@@ -125,9 +122,17 @@ internal sealed class BookEngine
     {
         Leads = _leads,
         Index = () => Client!.Replies.Index,
+        Readers = isStandIn => isStandIn ? StandInReaders() : OrderedReaders(),
         Book = () => Storage.Value?.Id,
         RequestTimeout = Plan.Options.RequestTimeout,
         KeepsOrder = (projection, token) => Plan.KeptOrders.HasAsync(projection, Storage.TriedAsync, token),
+        IsFinalized = () => Level.Value >= BookLevels.V07,
+        Storage = async token =>
+        {
+            await Storage.TriedAsync(token).ConfigureAwait(false);
+            return Storage.Value;
+        },
+        HasRetention = Plan.Features.Services.OfType<IExpiresEvents>().Any(),
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
         WaitAtOwner = (projection, position, token) => Client!.Partitions.ProjectedAsync(projection, position, token),
     };
@@ -139,7 +144,7 @@ internal sealed class BookEngine
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
         new(new ReadModels(added with { Site = Site, Jobs = Plan.Jobs, Memory = Plan.Account }, new BookReadiness(Plan.Scheduler),
-            _closing, Plan.Time, Plan.Logging), Progress, _journals);
+            _closing, Plan.Time, Plan.Logging), Progress);
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>
@@ -222,14 +227,12 @@ internal sealed class BookEngine
         ? Client.Transactions with { Retries = new Retries(Plan.Options.RequestTimeout, Plan.Scheduler, TimeProvider.System) }
         : Client.Transactions;
 
-    private DeployWatch NewDeploys(ReadModels models)
-    {
-        var ledgers = new OrderedSource(Plan.Options.Partitions) { Stored = Feeds };
-        var readers = Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions), Shared = null };
-        ledgers.Connect(readers, Local, Router);
-        return new DeployWatch(
-            models, Progress, Storage, Feeds, ledgers, Services.Tombstones, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
-    }
+    /// <summary>A stand-in must not depend on the owners, which may be out of reach.</summary>
+    private TransactionReaders StandInReaders() =>
+        Client.Transactions with { Source = () => new JournalSteps(Local, Feeds, Client.Partitions), Shared = null };
+
+    private DeployWatch NewDeploys(ReadModels models) =>
+        new(models, Progress, Storage, Feeds, Services.Tombstones, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
 
     private JournalTruncation NewTruncation() => new(Router, Services, (id, next, token) => Consumers.ReleaseAsync(id, next, null, token))
     {

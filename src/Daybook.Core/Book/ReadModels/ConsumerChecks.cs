@@ -1,6 +1,7 @@
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Projections;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
@@ -13,15 +14,18 @@ internal static class ConsumerChecks
     /// <summary>Makes the consumers on a sink, and checks them.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one can never run. The readiness has been
     /// told.</exception>
-    public static async ValueTask<IReadOnlyList<OpenProjection>> MakeAsync(
-        ReadModelPlan plan, IProjectionSink sink, OwnedObjects objects, BookReadiness readiness, TimeProvider time,
+    public static async ValueTask<(IReadOnlyList<OpenProjection> Consumers, IVersionChoice Versions)> MakeAsync(
+        ReadModelPlan plan, IProjectionSink sink, OwnedObjects objects, BookReadiness readiness, TimeProvider time, ILogger logger,
         CancellationToken cancellationToken)
     {
         try
         {
-            var consumers = plan.Projections(sink, time, objects);
+            var versions = await VersionsAsync(plan, sink, logger, cancellationToken).ConfigureAwait(false);
+            var consumers = plan.Projections(sink, new(null, plan.Scheduler, time, objects) { Site = plan.Site, Versions = versions });
             if (!plan.MayRun)
-                return consumers;
+                return (consumers, versions);
+            if (versions is CodeVersions coded)
+                await coded.RequireRebuildsAsync(cancellationToken).ConfigureAwait(false);
             RequireEvents(consumers, plan.Decoder.Registered, plan.Decoder.Known);
             foreach (var consumer in consumers)
                 consumer.Audience.Declared?.RequireTypes(plan.Decoder.Registered);
@@ -30,7 +34,7 @@ internal static class ConsumerChecks
             if (await CompareAsync(writers, cancellationToken).ConfigureAwait(false) is { } changed)
                 throw changed;
             await OrderChecks.RequireAsync(consumers, plan.Site, cancellationToken).ConfigureAwait(false);
-            return consumers;
+            return (consumers, versions);
         }
         catch (DaybookException refusal) when (refusal.Code == ErrorCode.InvalidArgument)
         {
@@ -45,6 +49,19 @@ internal static class ConsumerChecks
         var hidden = new HiddenEvents(events, known);
         if (consumers.Select(each => hidden.From(each.Writer.Projection, each.Audience)).OfType<string>().ToList() is [_, ..] found)
             throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', found));
+    }
+
+    private static async ValueTask<IVersionChoice> VersionsAsync(
+        ReadModelPlan plan, IProjectionSink sink, ILogger logger, CancellationToken cancellationToken)
+    {
+        var own = plan.Classes.Where(each => ProjectionCode.IsOfApplication(each.Class)).Select(each => each.Name).ToList();
+        if (sink is not ICodedSink coded || own.Count == 0)
+            return new DeclaredVersions();
+        if (!plan.MayRun)
+            return await FollowedVersions.ReadAsync(coded, own, cancellationToken).ConfigureAwait(false);
+        return TypeReflection.IsSupported
+            ? await CodeVersions.ReadAsync(coded, plan, logger, cancellationToken).ConfigureAwait(false)
+            : new DeclaredVersions();
     }
 
     /// <summary>Any other failure may pass. It shows again when the projection runs, and is retried there.</summary>

@@ -16,12 +16,11 @@ namespace Daybook;
 /// <param name="progress">Identifies the book to their sink.</param>
 /// <param name="storage">The book.</param>
 /// <param name="feeds">Reads its journals.</param>
-/// <param name="source">The same, for ordered builds.</param>
 /// <param name="deleted">The deleted aggregates.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where to log.</param>
 internal sealed class DeployWatch(
-    ReadModels models, BookProgress progress, Opening<StoredBook> storage, BookFeeds feeds, OrderedSource source, Tombstones deleted,
+    ReadModels models, BookProgress progress, Opening<StoredBook> storage, BookFeeds feeds, Tombstones deleted,
     TimeProvider time, ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
@@ -98,7 +97,7 @@ internal sealed class DeployWatch(
         if (await storage.OpenedAsync(stop).ConfigureAwait(false) is not { Ledgers.ListsLocally: false } book)
             return null;
         opened.Identify(progress, models.Reactions);
-        var context = new StandInContext(opened.Host, _vacancies, book, feeds, source, deleted);
+        var context = new StandInContext(opened.Host, _vacancies, book, feeds, deleted);
         gates.ForEach(gate => new StandIn(gate.Projection, gate.Sampler!, context).Start(_jobs));
         return (new VacancySearch(opened, gates.ConvertAll(gate => gate.Projection), context), gates);
     }
@@ -106,7 +105,7 @@ internal sealed class DeployWatch(
     /// <returns>Whether to look again soon.</returns>
     private async Task<bool> LookAsync(VacancySearch search, List<ReadModelGate> gates, bool isThorough, CancellationToken stop)
     {
-        var found = await search.LookAsync([.. source.Partitions.Where(each => !feeds.IsOwned(each))], isThorough, stop)
+        var found = await search.LookAsync([.. feeds.Map.All.Where(each => !feeds.IsOwned(each))], isThorough, stop)
             .ConfigureAwait(false);
         var wasBehind = _behind.Length > 0;
         _vacancies.Set(found.Vacant);

@@ -59,6 +59,9 @@ internal sealed record OpenProjections(
     /// <summary>The gates of the application's read models, by the name of the projection.</summary>
     public required IReadOnlyDictionary<string, ReadModelGate> Gates { get; init; }
 
+    /// <summary>What has chosen the versions of the projections.</summary>
+    public required IVersionChoice Versions { get; init; }
+
     public IEnumerable<SideEffect> Reactions => Projections.Select(p => p.Writer).OfType<SideEffect>();
 
     /// <summary>Names the book whose events are written, before anything is.</summary>
@@ -120,7 +123,8 @@ internal sealed record OpenProjections(
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
             plan.Jobs?.IncludeJobsOf(sink);
             var objects = parts.Own(new OwnedObjects(logging.CreateLogger<Book>(), time));
-            var projections = await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, cancellationToken).ConfigureAwait(false);
+            var (projections, versions) = await ConsumerChecks.MakeAsync(
+                plan, sink, objects, readiness, time, logging.CreateLogger<ProjectionHost>(), cancellationToken).ConfigureAwait(false);
             var warnings = new ConsumerWarnings(logging.CreateLogger<ProjectionHost>());
             warnings.Report(plan.MayRun ? projections : []);
             foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffect>())
@@ -134,6 +138,7 @@ internal sealed record OpenProjections(
                 Site = plan.Site,
                 Watch = SinkWatch.Of(sink),
                 IsObserved = plan.IsObserved,
+                RecordCode = versions.RecordAsync,
                 Claims = new SinkClaims(readiness, plan.Scheduler),
             };
             context.Jobs = plan.Jobs ?? context.Jobs;
@@ -145,7 +150,7 @@ internal sealed record OpenProjections(
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
             var gated = projections.Select(p => p.Gated is null ? p : p with { ReadModel = p.Gated(gates[p.Writer.Projection.Name]) });
-            return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates };
+            return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates, Versions = versions };
         }
         catch
         {

@@ -17,7 +17,8 @@ internal static class OrderChecks
             var rule = consumer.Audience.Order!;
             if (rule.WantsMerge && OrderRule.ObstacleOf(consumer.Writer, site.IsSpread) is { } obstacle)
                 throw rule.Refusal(
-                    $"{obstacle} Keep the read models in PostgreSQL, or set Order = ProjectionOrder.ByPartition if it needs no order.");
+                    $"{obstacle} Keep the read models in PostgreSQL, or {rule.SettingFor(ProjectionOrder.ByPartition)} " +
+                    "if it needs no order.");
         }
         if (await CompareAsync(required, site, token).ConfigureAwait(false) is { } refusal)
             throw refusal;

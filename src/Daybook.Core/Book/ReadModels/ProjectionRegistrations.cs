@@ -22,6 +22,12 @@ internal sealed record ProjectionParts(IServiceProvider? Services, Scheduler Sch
 
     /// <summary>The model of the whole book; null for the projections of a plugin.</summary>
     public CurrentModel? Models { get; init; }
+
+    /// <inheritdoc cref="ReadModelPlan.Site"/>
+    public required ReadModelSite Site { get; init; }
+
+    /// <summary>Chooses the version of each projection of the application.</summary>
+    public required IVersionChoice Versions { get; init; }
 }
 
 /// <summary>The projections and reactions that were added to a book: checked before anything is opened, made when the sink is.</summary>
@@ -66,7 +72,8 @@ internal sealed partial class ProjectionRegistrations
         _all.Add(new Registration(typeof(TProjection), typeof(TDocument), ProjectionId.Of, (sink, parts) =>
         {
             var projection = Make<TProjection>(parts);
-            return OpenDocuments(sink, projection) with
+            var id = parts.Versions.Choose(projection.GetType(), canRebuild: true);
+            return ComputedProjections.Open(projection.GetType(), id, () => OpenDocuments(sink, projection)) with
             {
                 Audience = AudienceOf(projection.GetType(), each => LookupCall<TDocument>.Concerns(projection, each))
                     with { KeepsDocuments = true },
@@ -80,7 +87,13 @@ internal sealed partial class ProjectionRegistrations
         where TProjection : class => _all.Add(new Registration(typeof(TProjection), null, ProjectionId.Of, (sink, parts) =>
         {
             var projection = Make<TProjection>(parts);
-            var writer = Checked(open(sink, projection), projection, sink);
+            var type = projection.GetType();
+            var writer = Checked(
+                ProjectionCode.IsOfApplication(type)
+                    ? ComputedProjections.Open(
+                        type, parts.Versions.Choose(type, sink is ICodedSink coded && coded.CanRebuild(type)), () => open(sink, projection))
+                    : open(sink, projection),
+                projection, sink);
             return new OpenProjection(writer, null, null)
             {
                 Audience = AudienceOf(projection.GetType(), each => (writer as IGroupedWriter)?.Ignores(each) != true),

@@ -13,8 +13,7 @@ namespace Daybook;
 /// </summary>
 /// <param name="models">The projections and their sink.</param>
 /// <param name="progress">Keeps the progress of the reactions among them in the book.</param>
-/// <param name="source">What ordered builds read.</param>
-internal sealed class ProjectionSet(ReadModels models, BookProgress progress, OrderedSource source)
+internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
 {
     private readonly ConcurrentDictionary<PartitionId, Attachment> _attached = new();
 
@@ -90,7 +89,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress, Or
             if (_attached[attachment.Feed.Partition] == attachment)
             {
                 var incomplete = new IncompleteRecord(progress.Storage.Coordinator, attachment.Feed.Partition);
-                await opened.Host.AttachAsync(attachment.Feed, incomplete, source, attachment.Ownership, CancellationToken.None)
+                await opened.Host.AttachAsync(attachment.Feed, incomplete, attachment.Ownership, CancellationToken.None)
                     .ConfigureAwait(false);
             }
         }

@@ -4,6 +4,7 @@ using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook;
 
@@ -12,8 +13,8 @@ internal sealed record ReadModelPlan
 {
     public required Func<CancellationToken, ValueTask<IProjectionSink>> Sink { get; init; }
 
-    /// <summary>Makes the projections on a sink. The third argument takes the objects that must be disposed.</summary>
-    public required Func<IProjectionSink, TimeProvider, OwnedObjects, IReadOnlyList<OpenProjection>> Projections { get; init; }
+    /// <summary>Makes the projections on a sink. It adds the services and the model to the parts.</summary>
+    public required Func<IProjectionSink, ProjectionParts, IReadOnlyList<OpenProjection>> Projections { get; init; }
 
     public required ProjectionOptions Options { get; init; }
 
@@ -59,15 +60,13 @@ internal sealed record ReadModelPlan
 internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, BookClosing closing, TimeProvider time,
     ILoggerFactory logging) : IAsyncDisposable
 {
+    private readonly Lock _lock = new();
     private string[]? _waited;
+    private volatile Opening<OpenProjections>? _opening;
+    private Task _retiring = Task.CompletedTask;
 
-    /// <summary>Opens their store.</summary>
-    public Opening<OpenProjections> Opening { get; } = new(
-        "read models' store", token => OpenProjections.OpenAsync(plan, readiness, time, logging, token), readiness, plan.Scheduler,
-        time, logging.CreateLogger<Book>())
-    {
-        Jobs = plan.Jobs,
-    };
+    /// <summary>Opens their store. A client replaces it to follow the silos to another version.</summary>
+    public Opening<OpenProjections> Opening => _opening ?? Interlocked.CompareExchange(ref _opening, NewOpening(), null) ?? _opening;
 
     public ReadModelPlan Plan => plan;
 
@@ -104,6 +103,8 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
         where TDocument : class
     {
         await TriedAsync(cancellationToken).ConfigureAwait(false);
+        if (!plan.MayRun && Opening.Value?.Projections.FirstOrDefault(each => each.Document == typeof(TDocument)) is { } open)
+            await FollowAsync(open.Writer.Projection.Name, cancellationToken).ConfigureAwait(false);
         return Of<TDocument>();
     }
 
@@ -112,6 +113,7 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     {
         cancellationToken.ThrowIfCancellationRequested();
         await TriedAsync(cancellationToken).ConfigureAwait(false);
+        await FollowAsync(projection, cancellationToken).ConfigureAwait(false);
         var gate = Opened().Gates.GetValueOrDefault(projection)
             ?? throw new DaybookException(ErrorCode.UnknownType, $"No projection '{projection}' was added to the book.");
         await gate.Current.ConfirmAsync(cancellationToken).ConfigureAwait(false);
@@ -121,6 +123,7 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     public async ValueTask<ReadModelGate?> GateOfAsync(string projection, CancellationToken cancellationToken)
     {
         await TriedAsync(cancellationToken).ConfigureAwait(false);
+        await FollowAsync(projection, cancellationToken).ConfigureAwait(false);
         return Opening.Value?.Gates.GetValueOrDefault(projection);
     }
 
@@ -141,7 +144,8 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
         {
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
             var objects = parts.Own(new OwnedObjects(logging.CreateLogger<Book>(), time));
-            await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, cancellationToken).ConfigureAwait(false);
+            await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, NullLogger.Instance, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (DaybookException) when (readiness.Refusal is null)
         {
@@ -153,7 +157,47 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
         }
     }
 
-    public ValueTask DisposeAsync() => Opening.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Opening.DisposeAsync().ConfigureAwait(false);
+        await _retiring.ConfigureAwait(false);
+    }
+
+    private Opening<OpenProjections> NewOpening() => new(
+        "read models' store", token => OpenProjections.OpenAsync(plan, readiness, time, logging, token), readiness, plan.Scheduler,
+        time, logging.CreateLogger<Book>())
+    {
+        Jobs = plan.Jobs,
+    };
+
+    /// <summary>In a client, opens the read models again if the silos have moved to another version of a projection.</summary>
+    [Unsupervised("Disposing awaits it.")]
+    private async ValueTask FollowAsync(string projection, CancellationToken cancellationToken)
+    {
+        var opening = Opening;
+        if (opening.Value is not { Versions: FollowedVersions versions } opened
+            || !await versions.HasMovedAsync(opened.Gates.GetValueOrDefault(projection), cancellationToken).ConfigureAwait(false))
+            return;
+        lock (_lock)
+        {
+            if (opening == _opening && !closing.HasBegun)
+            {
+                var next = NewOpening();
+                next.Start();
+                _opening = next;
+                _retiring = Task.WhenAll(_retiring, RetireAsync(opening));
+            }
+        }
+        await TriedAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Lets the queries end that have begun.</summary>
+    private async Task RetireAsync(Opening<OpenProjections> replaced)
+    {
+        await plan.Scheduler.DelayAsync(plan.Site.RequestTimeout, time, closing.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await replaced.DisposeAsync().ConfigureAwait(false);
+    }
 
     private ValueTask TriedAsync(CancellationToken cancellationToken) =>
         Opening.Value is null ? Opening.TriedAsync(cancellationToken) : default;

@@ -53,8 +53,8 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
         if (opened.Host.OrderOf(name) is not { } order)
             return;
         if (!order.IsOrdered && away.Exists(each => survey.OwnOn(each) is { } own && own.Epoch != EpochOf(each)))
-            await order.ReadAsync(context.Source.Count, cancellationToken).ConfigureAwait(false);
-        var first = OrderedSource.First;
+            await order.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var first = default(PartitionId);
         var isClaimedByOther = away.Contains(first) && survey.OwnOn(first)?.Epoch != EpochOf(first);
         if (order is { IsOrdered: true, Lead: null } || (order.Lead is { IsStored: false } && isClaimedByOther))
             await order.ResolveLeadAsync(cancellationToken).ConfigureAwait(false);

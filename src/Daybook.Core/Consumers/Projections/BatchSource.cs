@@ -46,9 +46,6 @@ internal abstract class BatchSource(RunnerSetup setup)
     /// <summary>What the sink has committed; null if that is the offset in the status.</summary>
     public virtual IProjectionCheckpoint? Stored => null;
 
-    /// <inheritdoc cref="RunnerReach.Parked"/>
-    public virtual IReadOnlyDictionary<PartitionId, DaybookException>? ParkedErrors => null;
-
     /// <summary>Adds what only the source knows to a status.</summary>
     public virtual ProjectionStatus Describe(ProjectionStatus status) => status;
 

@@ -37,7 +37,7 @@ internal sealed class CheckpointWaiters(Scheduler scheduler)
         {
             if (_reach.Has(target))
                 return new(_reach.Stored);
-            if (_reach.ErrorFor(target) is { } error)
+            if (_reach.Halted is { } error)
                 return ValueTask.FromException<IProjectionCheckpoint>(error);
             var waiter = new Waiter(target, scheduler);
             _waiting.Add(waiter);
@@ -58,7 +58,7 @@ internal sealed class CheckpointWaiters(Scheduler scheduler)
 
     private bool TryEnd(Waiter waiter) => _reach.Has(waiter.Target)
         ? waiter.TrySetResult(_reach.Stored)
-        : _reach.ErrorFor(waiter.Target) is { } error && waiter.TrySetException(error);
+        : _reach.Halted is { } error && waiter.TrySetException(error);
 
     /// <summary>A job that waits here is not stuck: the consumer reports that itself.</summary>
     private async ValueTask<IProjectionCheckpoint> ReachedAsync(Waiter waiter, CancellationToken cancellationToken)
@@ -90,24 +90,11 @@ internal sealed class CheckpointWaiters(Scheduler scheduler)
 internal readonly record struct RunnerReach(IProjectionCheckpoint Stored)
 {
     /// <summary>What a query may rely on: <see cref="Stored"/>, or the end of later records that change nothing. Null before the first
-    /// claim, and while the runner or one of its partitions is halted.</summary>
+    /// claim, and while the runner is halted.</summary>
     public IProjectionCheckpoint? Readable { get; init; }
 
     /// <summary>Null unless the runner cannot continue by itself.</summary>
     public DaybookException? Halted { get; init; }
 
-    /// <summary>The errors of the partitions that an ordered build leaves out; null if there are none.</summary>
-    public IReadOnlyDictionary<PartitionId, DaybookException>? Parked { get; init; }
-
     public bool Has(BuildTarget target) => (target.IsQuery ? Readable : Stored) is { } at && target.IsReachedBy(at);
-
-    public DaybookException? ErrorFor(BuildTarget target)
-    {
-        foreach (var position in Parked is null ? [] : target.Positions)
-        {
-            if (Parked!.TryGetValue(position.Partition, out var error) && (target.IsQuery || !target.IsReachedBy(Stored, position)))
-                return error;
-        }
-        return Halted;
-    }
 }

@@ -57,6 +57,9 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>What a projection has limited itself to; null if it has not.</summary>
     public DeclaredEvents? Declared { get; init; }
 
+    /// <summary>The aggregates whose states are its documents; null for any other consumer.</summary>
+    public IStateSource? States { get; init; }
+
     /// <summary>The order that a projection of the application asks for; null for any other consumer.</summary>
     public OrderRule? Order { get; init; }
 

@@ -54,9 +54,6 @@ internal static partial class ProjectionLog
     internal static partial void RolledBack(this ILogger logger, string projection, PartitionId partition, JournalOffset from,
         JournalOffset to);
 
-    [LoggerMessage(1341, LogLevel.Warning, "{Projection} on partition {Partition} is built without events that were deleted. {Remedy}")]
-    internal static partial void Incomplete(this ILogger logger, string projection, PartitionId partition, string remedy);
-
     [LoggerMessage(1105, LogLevel.Information, "{Projection} on partition {Partition} is {State} at offset {Checkpoint}")]
     private static partial void Became(this ILogger logger, string projection, PartitionId partition, ProjectionState state,
         JournalOffset checkpoint);

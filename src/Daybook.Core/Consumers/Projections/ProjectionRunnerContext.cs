@@ -47,6 +47,9 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>The place of this process in its book.</summary>
     internal ReadModelSite Site { get; init; } = ReadModelSite.None;
 
+    /// <summary>Records which code writes a projection's version. It precedes each claim.</summary>
+    internal Func<string, CancellationToken, ValueTask> RecordCode { get; init; } = static (_, _) => default;
+
     /// <summary>Finds the link to the other processes of a read model, by its name.</summary>
     internal Func<string, BuildLink> LinkOf { get; set; } = static name => throw new KeyNotFoundException(name);
 

@@ -75,8 +75,7 @@ internal sealed class RunnerStatus
         {
             var (passed, status) = (_passed, Published);
             var checkpoint = passed?.Sum > status.Checkpoint ? passed!.Sum : status.Checkpoint;
-            status = status with { Checkpoint = Guard?.Limit(checkpoint) ?? checkpoint };
-            return _setup.Completeness?.Describe(status) ?? status;
+            return status with { Checkpoint = Guard?.Limit(checkpoint) ?? checkpoint };
         }
     }
 
@@ -164,12 +163,10 @@ internal sealed class RunnerStatus
             var isValid = !isHalted || _source.Finished is not null
                 || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_setup.Writer) ?? _feed.Head);
             var stored = _source.Stored ?? new OffsetCheckpoint(isValid ? checkpoint : default);
-            var parked = _source.ParkedErrors;
             _waiters.Release(new RunnerReach(stored)
             {
-                Readable = _hasStarted && !isHalted && parked is null ? _passed ?? stored : null,
+                Readable = _hasStarted && !isHalted ? _passed ?? stored : null,
                 Halted = isHalted ? Halted(Published, worst?.Error) : null,
-                Parked = parked,
             });
         }
     }

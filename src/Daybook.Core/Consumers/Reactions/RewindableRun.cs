@@ -13,7 +13,7 @@ namespace Daybook.Reactions;
 /// <param name="journals">All partitions of the book.</param>
 /// <param name="audience">Which events it gets.</param>
 /// <param name="isPaused">Whether the run delivers nothing. Only then can it be rewound.</param>
-internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, OrderedSource journals, EventAudience audience, bool isPaused)
+internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, IPartitionClient journals, EventAudience audience, bool isPaused)
 {
     private readonly AsyncLock _turn = new(run.Context.Scheduler);
     private bool _hasEnded;
@@ -29,9 +29,9 @@ internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, OrderedSo
     public IReadOnlyList<HandledRecord> Ahead => Recorder.Ahead;
 
     /// <summary>Whether its order differs from that of the records.</summary>
-    public bool IsByCommand => run.Effect.InOrder && journals.Count > 1;
+    public bool IsByCommand => run.Effect.InOrder && journals.Map.Count > 1;
 
-    public IPartitionClient Owners => journals.Owners;
+    public IPartitionClient Owners => journals;
 
     private ProgressRecorder Recorder => run.Progress.Stored.InBook!;
 

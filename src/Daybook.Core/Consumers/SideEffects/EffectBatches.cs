@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Jobs;
 using Daybook.Projections;
 
@@ -30,14 +31,14 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
     }
 
     /// <summary>The other partitions; null outside a book.</summary>
-    public OrderedSource? Journals
+    public IPartitionClient? Journals
     {
         get;
         init
         {
             field = value;
             if (value is not null && IsReactionInOrder)
-                Audience = Audience.InOrderOf(value.Count);
+                Audience = Audience.InOrderOf(value.Map.Count);
         }
     }
 
@@ -134,9 +135,9 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
             _hasBegun = true;
         }
         Next = await _effect.ResumeAsync(stop).ConfigureAwait(false);
-        if (_turns is { Requests: null } && Journals!.Count > 1 && _effect is ReactionWindow window && Feed is PartitionFeed owned)
+        if (_turns is { Requests: null } && Journals!.Map.Count > 1 && _effect is ReactionWindow window && Feed is PartitionFeed owned)
         {
-            _turns.Requests = new BranchRequests(_run, new CommitSearch(_run, owned, Journals.Owners));
+            _turns.Requests = new BranchRequests(_run, new CommitSearch(_run, owned, Journals));
             _commands = new CommandTurns(_run, owned, _turns, this, new EarlyBranches(_run, this, window));
         }
         return new RunnerInput.Started(new OffsetCheckpoint(Next), Next >= Feed.Head);

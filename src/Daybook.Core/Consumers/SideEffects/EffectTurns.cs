@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
-using Daybook.Projections;
 
 namespace Daybook.Reactions;
 
@@ -9,11 +8,11 @@ namespace Daybook.Reactions;
 /// Makes the partitions of a side effect take turns in the book's order. Each keeps its own runner, progress and dead letters, and asks the
 /// others before it delivers an event. The least event of all never waits, so there is no cycle.
 /// </summary>
-internal sealed class EffectTurns(EffectRun run, OrderedSource journals)
+internal sealed class EffectTurns(EffectRun run, IPartitionClient journals)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
-    private readonly SequenceNumber[] _finished = new SequenceNumber[journals.Count];
+    private readonly SequenceNumber[] _finished = new SequenceNumber[journals.Map.Count];
     private volatile StrongBox<SequenceNumber>? _next;
 
     /// <summary>Null for an outlet, and until a reaction has started.</summary>
@@ -29,7 +28,7 @@ internal sealed class EffectTurns(EffectRun run, OrderedSource journals)
         _next = new(next);
         run.Wake();
         _finished[run.Feed.Partition.Value] = SequenceNumber.MaxValue;
-        await Task.WhenAll(journals.Partitions.Where(each => _finished[each.Value] < next)
+        await Task.WhenAll(journals.Map.All.Where(each => _finished[each.Value] < next)
             .Select(each => AskAsync(each, next, stop))).ConfigureAwait(false);
         return _finished.Min();
     }
@@ -60,7 +59,7 @@ internal sealed class EffectTurns(EffectRun run, OrderedSource journals)
         {
             try
             {
-                return await journals.Owners.QueryAsync(request(), stop).ConfigureAwait(false);
+                return await journals.QueryAsync(request(), stop).ConfigureAwait(false);
             }
             catch (DaybookException) // that partition is moving, has failed, or has an owner with an earlier release
             {

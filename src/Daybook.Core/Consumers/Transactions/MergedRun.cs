@@ -15,31 +15,8 @@ internal sealed class MergedRun(TransactionPosition before, PositionChange[] cha
     /// <summary>The position after all transactions, and after the records without events that follow them.</summary>
     public TransactionPosition After { get; } = before.After(changes);
 
-    /// <summary>Whether a merge by record has released a part of a transaction, which a merge by command would still need.</summary>
-    public bool HasReleasedParts
-    {
-        get
-        {
-            var held = changes.Where(static change => change.Kind == PositionChangeKind.Held).Select(static change => change.Record)
-                .ToHashSet();
-            return Array.Exists(changes, change => change.Kind == PositionChangeKind.Released && !IsWhole(change));
-
-            bool IsWhole(PositionChange change) =>
-                change.IsAlone && change.Record.Offset >= before.NextOf(change.Record.Partition) && !held.Contains(change.Record);
-        }
-    }
-
     /// <summary>Its first units, without the records that follow them.</summary>
     public MergedRun Take(int count) => new(before, changes[..(count == 0 ? 0 : ends[count - 1])], units[..count], ends[..count]);
-
-    /// <summary>The same, with all records up to the next unit's own.</summary>
-    public MergedRun Before(int unit)
-    {
-        var own = (units[unit].WithCopies ?? units[unit].Events).Select(each => each.Position).Append(units[unit].Position).ToHashSet();
-        var first = Array.FindIndex(
-            changes, unit == 0 ? 0 : ends[unit - 1], change => change.Kind != PositionChangeKind.Held && own.Contains(change.Record));
-        return new MergedRun(before, changes[..first], units[..unit], ends[..unit]);
-    }
 
     /// <summary>The position after one of the <see cref="Units"/>. Each call computes it from the start of the run.</summary>
     public TransactionPosition PositionAfter(int unit) => unit == units.Length - 1 ? After : before.After(changes.AsSpan(0, ends[unit]));
@@ -77,8 +54,7 @@ internal sealed record MergedUnit(
 /// <summary>What a reader has done with a record. In each case it has passed all records before it in that journal.</summary>
 /// <param name="Kind">What it has done.</param>
 /// <param name="Record">The record.</param>
-/// <param name="IsAlone">Whether a released record belongs to no transaction. One that a repartitioning has split was held first.</param>
-internal readonly record struct PositionChange(PositionChangeKind Kind, Position Record, bool IsAlone = false);
+internal readonly record struct PositionChange(PositionChangeKind Kind, Position Record);
 
 internal enum PositionChangeKind
 {

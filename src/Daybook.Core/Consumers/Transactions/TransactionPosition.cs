@@ -111,7 +111,7 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
     internal TransactionPosition After(ReadOnlySpan<PositionChange> changes)
     {
         var (next, changed) = ((long[])_next.Clone(), new List<long>?[Partitions]);
-        foreach (var (kind, (partition, offset), _) in changes)
+        foreach (var (kind, (partition, offset)) in changes)
         {
             var i = partition.Value;
             if (kind == PositionChangeKind.Held && offset.Value >= next[i]) // a reader that resumes holds earlier ones again

@@ -100,7 +100,8 @@ internal sealed record TransactionReaders(
         return await sparse.SurveyAsync(start, this, cancellationToken).ConfigureAwait(false) ? sparse : null;
     }
 
-    private ValueTask<JournalExtent[]> MeasureAsync(IStepSource source, CancellationToken token) => Feeds.Closing.EndsAsync(
+    /// <summary>What all journals hold now.</summary>
+    public ValueTask<JournalExtent[]> MeasureAsync(IStepSource source, CancellationToken token) => Feeds.Closing.EndsAsync(
         async (count, end) => await Task.WhenAll(Enumerable.Range(0, count).Select(i =>
             RetryAsync(new(i), () => source.MeasureAsync(new(i), end), end).AsTask())).ConfigureAwait(false),
         Feeds.Partitions, token);

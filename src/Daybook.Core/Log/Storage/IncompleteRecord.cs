@@ -33,13 +33,20 @@ internal sealed class IncompleteRecord(ICoordinator coordinator, PartitionId par
     public ValueTask<IncompleteVersion> AcceptAsync(ProjectionId projection, CancellationToken cancellationToken) =>
         ChangeAsync(projection, found => found with { Accepted = true }, cancellationToken);
 
+    /// <summary>Records that the documents of a build do not match a position, until it has reloaded them and stored a later one.</summary>
+    public ValueTask<IncompleteVersion> MarkReloadAsync(
+        ProjectionId projection, int build, JournalOffset sum, CancellationToken cancellationToken) => ChangeAsync(
+        projection,
+        found => found with
+        {
+            FirstBuild = found.FirstBuild == build ? null : found.FirstBuild,
+            Reloads = new Dictionary<int, long>(found.Reloads ?? []) { [build] = sum.Value },
+        },
+        cancellationToken);
+
     /// <summary>Records that a build may lack its order. Only from level 0.6.0 on.</summary>
     public ValueTask<IncompleteVersion> AcceptOrderAsync(ProjectionId projection, int build, CancellationToken cancellationToken) =>
         ChangeAsync(projection, found => found with { UnorderedBuild = build }, cancellationToken);
-
-    /// <summary>Undoes <see cref="AcceptOrderAsync"/>. It writes nothing if the build was not accepted.</summary>
-    public ValueTask<IncompleteVersion> RevokeOrderAsync(ProjectionId projection, int build, CancellationToken cancellationToken) =>
-        ChangeAsync(projection, found => found.UnorderedBuild == build ? found with { UnorderedBuild = null } : found, cancellationToken);
 
     private async ValueTask<IncompleteVersion> ChangeAsync(
         ProjectionId projection, Func<IncompleteVersion, IncompleteVersion> change, CancellationToken cancellationToken)
@@ -82,6 +89,9 @@ internal sealed record IncompleteVersion(string Name, int Version)
 
     /// <summary>The build that an operator has accepted without its order; null for none.</summary>
     public int? UnorderedBuild { get; init; }
+
+    /// <summary>For each build of a read model of states, the sum of the checkpoints at which it last began a reload.</summary>
+    public Dictionary<int, long>? Reloads { get; init; }
 
     public bool Includes(int build) => build >= FirstBuild;
 }

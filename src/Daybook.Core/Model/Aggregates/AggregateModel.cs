@@ -47,6 +47,9 @@ internal sealed class AggregateModel
     /// <summary>Whether it has members that the serializer ignores. They keep the values that the events gave them.</summary>
     public bool KeepsIgnoredMembers { get; set; }
 
+    /// <summary>The name of such a member that the fold uses; null if it uses none.</summary>
+    public string? IgnoredInFold { get; set; }
+
     /// <summary>Null if its states cannot queue events.</summary>
     public QueuedEvents? Queues { get; }
 

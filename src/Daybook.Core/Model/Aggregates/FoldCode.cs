@@ -68,15 +68,21 @@ internal static class FoldCode
         }
         if (empty is not null)
             digest.Add(empty.Name, empty);
+        AddUpcastsAndEvents(digest, taken, events);
+        var former = digest.Finish();
+        digest.Captured.Complete();
+        return new(digest.Finish(), former, [.. digest.Captured.Uncomparable]) { Fields = digest.UsedByMethods };
+    }
+
+    /// <summary>Adds the upcasts that lead to some types, and the stored events that reach the code.</summary>
+    public static void AddUpcastsAndEvents(CodeDigest digest, HashSet<Type> taken, RegisteredEvents events)
+    {
         var upcasts = events.Upcasts.Where(upcast => Concerns(upcast, taken, events))
             .OrderBy(upcast => digest.Members.NameOf(upcast.From), StringComparer.Ordinal).ToArray();
         foreach (var upcast in upcasts)
             digest.Captured.Add($"upcast {digest.Members.NameOf(upcast.From)}", upcast.Code);
         digest.Follow();
         AddEvents(digest, [.. taken, .. upcasts.Select(upcast => upcast.From), .. digest.Tested], events);
-        var former = digest.Finish();
-        digest.Captured.Complete();
-        return new(digest.Finish(), former, [.. digest.Captured.Uncomparable]);
     }
 
     /// <summary>An upcast that is declared to return a base type may return any type that derives from it.</summary>

@@ -141,7 +141,8 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
         aggregate.Conventions.Rules + (aggregate.KeepsIgnoredMembers ? "ignored " : "")
         + (aggregate.Form.HasSuspectSnapshots || mayHaveLostComparer ? "copy" : "");
 
-    private static uint[] EqualTo(uint id, Type state)
+    /// <summary>The ids that the <c>[HarmlessChange]</c> attributes of a type declare equal to one, the nearest first.</summary>
+    public static uint[] EqualTo(uint id, Type state)
     {
         var changes = ChangesOf(state);
         List<uint> equal = [id];

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Security.Cryptography;
 
 namespace Daybook.Core.Model;
@@ -12,6 +13,9 @@ internal sealed record FoldText(string Text, string Former, string[] Uncomparabl
 
     /// <summary>Identifies the <see cref="LateBoundCode"/>; null if the fold has none.</summary>
     public string? LateBound { get; init; }
+
+    /// <inheritdoc cref="CodeDigest.UsedByMethods"/>
+    public IReadOnlyCollection<FieldInfo> Fields { get; init; } = [];
 
     /// <summary>The text. If it is incomplete, it gets a random line, so that it equals that of no other run or process.</summary>
     public string ForThisRun() => Uncomparable.Length == 0 ? Text : Text + RandomNumberGenerator.GetHexString(32);

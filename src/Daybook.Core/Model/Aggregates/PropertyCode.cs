@@ -14,9 +14,13 @@ internal sealed class PropertyCode
     private readonly VisitedMembers _seen = new();
     private readonly List<MethodInfo> _getters = [];
 
-    public static string Of(Type state)
+    private bool WithEnums { get; init; }
+
+    /// <param name="state">The type.</param>
+    /// <param name="withEnums">Adds the members of enums, for a type that has no recorded shape.</param>
+    public static string Of(Type state, bool withEnums = false)
     {
-        var code = new PropertyCode();
+        var code = new PropertyCode { WithEnums = withEnums };
         code.Describe(state);
         if (!TypeReflection.IsSupported)
             return code._text.ToString();
@@ -44,6 +48,8 @@ internal sealed class PropertyCode
             Describe(part);
         if (!type.HasElementType && !KnownTypes.IsOfFramework(type) && _seen.Add(type))
             DescribeMembers(type);
+        if (WithEnums && type.IsEnum && !KnownTypes.IsOfFramework(type))
+            _text.AppendJoin(',', Enum.GetNames(type).Order(StringComparer.Ordinal).Select(name => $"{name}={Enum.Parse(type, name):D}"));
         _text.Append('}');
     }
 

@@ -20,16 +20,16 @@ internal sealed class CodeDigest
     private readonly StringBuilder _text = new();
     private readonly Queue<Action> _pending = [];
 
-    private CodeDigest(IReadOnlyCollection<Assembly> roots, Assembly[] opaque)
+    private CodeDigest(IReadOnlyCollection<Assembly> roots, CodeOrigin origin)
     {
-        Origin = new(opaque);
+        Origin = origin;
         Bounds = new(roots, Origin);
         Members = new(this);
         Calls = new(this);
         Values = new(this);
         Statics = new(this);
         Captured = new(this);
-        foreach (var library in opaque)
+        foreach (var library in origin.Opaque)
             Write($"library {OpaqueLibrary.Of(library).Modules}");
     }
 
@@ -64,19 +64,23 @@ internal sealed class CodeDigest
     /// <summary>The instance fields that the code uses, and whether it changes them outside a constructor.</summary>
     public Dictionary<FieldInfo, bool> IsChanged { get; } = [];
 
+    /// <summary>The instance fields that the code uses outside constructors.</summary>
+    public HashSet<FieldInfo> UsedByMethods { get; } = [];
+
     /// <summary>Describes code. Whenever an assembly exceeds its bound, it starts again without reading that assembly.</summary>
     /// <param name="roots">The assemblies of the methods at which the digest starts.</param>
     /// <param name="describe">Fills a new digest, and returns the result. It may run several times.</param>
-    public static T Of<T>(IReadOnlyCollection<Assembly> roots, Func<CodeDigest, T> describe)
+    /// <param name="origin">Tells which assemblies are read; null for all but those of .NET and Daybook.</param>
+    public static T Of<T>(IReadOnlyCollection<Assembly> roots, Func<CodeDigest, T> describe, CodeOrigin? origin = null)
     {
-        var digest = new CodeDigest(roots, []);
+        var digest = new CodeDigest(roots, origin ?? new());
         while (true)
         {
             var result = describe(digest);
             if (digest.Bounds.Exceeded is not { } library)
                 return result;
             var counters = digest.Counters;
-            digest = new(roots, [.. digest.Origin.Opaque, library]);
+            digest = new(roots, digest.Origin.Without(library));
             digest.Counters.UnionWith(counters);
         }
     }

@@ -15,6 +15,9 @@ internal sealed class CodeOrigin(params Assembly[] opaque)
 
     public IReadOnlyList<Assembly> Opaque => opaque;
 
+    /// <summary>Selects further assemblies whose updates keep their meaning. If it is set, so do those that are too large to read.</summary>
+    public Func<Assembly, bool>? IsTrusted { get; init; }
+
     public static bool IsDaybook(Assembly assembly) => IsDaybook(assembly.GetName());
 
     /// <summary>Whether an assembly belongs to .NET or Daybook.</summary>
@@ -29,6 +32,10 @@ internal sealed class CodeOrigin(params Assembly[] opaque)
 
     public static Type DefinitionOf(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
 
+    /// <summary>The same, without an assembly that is too large to read.</summary>
+    public CodeOrigin Without(Assembly library) =>
+        IsTrusted is { } isTrusted ? new() { IsTrusted = each => each == library || isTrusted(each) } : new([.. opaque, library]);
+
     /// <summary>Whether a type is declared by the application.</summary>
     public bool IsOwn(Type? type)
     {
@@ -36,7 +43,7 @@ internal sealed class CodeOrigin(params Assembly[] opaque)
             return false;
         if (_isOwn.TryGetValue(type.Assembly, out var isOwn))
             return isOwn;
-        return _isOwn[type.Assembly] = !IsPlatform(type.Assembly.GetName()) && !IsOpaque(type);
+        return _isOwn[type.Assembly] = !IsPlatform(type.Assembly.GetName()) && !IsOpaque(type) && IsTrusted?.Invoke(type.Assembly) != true;
     }
 
     public bool IsOpaque(Type? type) => type is { HasElementType: false } && Array.IndexOf(opaque, type.Assembly) >= 0;

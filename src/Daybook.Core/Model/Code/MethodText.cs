@@ -82,6 +82,8 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
                 digest.Calls.AddVirtual(called);
                 break;
             case FieldInfo { IsStatic: false } field when digest.Origin.IsOwn(field.DeclaringType) && !Initializes(field):
+                if (method is not ConstructorInfo)
+                    digest.UsedByMethods.Add(MemberText.DefinitionOf(field));
                 var isCounted = use == ILOpCode.Ldflda && (field.FieldType == typeof(int) || field.FieldType == typeof(long));
                 CollectionsMarshal.GetValueRefOrAddDefault(digest.IsChanged, MemberText.DefinitionOf(field), out _) |=
                     !field.IsInitOnly && method is not ConstructorInfo && (use == ILOpCode.Stfld || isCounted);

@@ -307,6 +307,7 @@ internal sealed class BookModelBuilder
         {
             aggregate.BuiltFold = FoldIdentity.Of(aggregate, codec.Registered, Warnings.Add, out var code);
             aggregate.Fold = aggregate.BuiltFold.Within(surroundings.Of(aggregate, code));
+            aggregate.IgnoredInFold = TypeReflection.IsSupported ? StoredForms.FindIgnored(aggregate.StateType, code.Fields) : null;
         }
         foreach (var result in results)
             result.Complete(forms.OfResult(result.Type));

@@ -78,6 +78,14 @@ internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?>
                 $"{string.Join(' ', roundTrip.Losses)}{alternative}");
     }
 
+    /// <summary>The name of a member of a state that is among some fields, and that JSON leaves out; null if there is none.</summary>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    public static string? FindIgnored(Type state, IReadOnlyCollection<FieldInfo> used) => !used.Any(StoredMembers.IsLeftOutOnPurpose) ? null
+        : DeclaredParts.Of(state).Prepend(state).SelectMany(PrivateMembers.FieldsOf)
+            .Where(field => StoredMembers.IsLeftOutOnPurpose(field) && used.Any(field.HasSameMetadataDefinitionAs))
+            .Select(StoredMembers.NameOf).FirstOrDefault();
+
     /// <summary>A state that is always folded from its events loses nothing, whatever JSON would do to it.</summary>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]

@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Scheduling;
 
@@ -9,6 +10,7 @@ internal sealed class JournalSequencer(BookSequencer book, Journal journal, Part
     private readonly Lock _lock = new();
     private readonly JournalCeiling _ceiling = new(book.Ceilings, journal, feed.Partition, scheduler);
     private readonly Queue<(JournalOffset First, SequenceNumber Number)> _inFlight = [];
+    private SequenceNumber _last;
 
     /// <summary>Numbers a sealed entry, and hands it to the ledger.</summary>
     public Task<EntryId> AppendAsync(Batch batch)
@@ -72,7 +74,11 @@ internal sealed class JournalSequencer(BookSequencer book, Journal journal, Part
         lock (_lock)
         {
             DropDurable();
-            _inFlight.Enqueue((entry.First, journal.LastNumber = book.Clock.Next()));
+            var number = book.Clock.Next();
+            Invariant.Holds(number > _last, "the sequence numbers of a journal rise (invariant J1)");
+            _last = number;
+            journal.LastNumber = number;
+            _inFlight.Enqueue((entry.First, number));
         }
         entry.Number(journal.Epoch, new NumberRun(0, journal.LastNumber));
         return batch.IsDeferred && journal.Deferring is { } deferring

@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Log;
 
 namespace Daybook.Core.Partition;
@@ -11,17 +12,23 @@ namespace Daybook.Core.Partition;
 internal sealed class EntryWriter(
     Journal journal, JournalSequencer sequencer, PartitionFeed feed, AppendedCommands commands, AppendsInFlight appends)
 {
+    private readonly Queue<uint> _entries = [];
+    private JournalOffset _next = feed.Head;
+
     /// <summary>How long the oldest append has been waiting for the ledger; zero when none is.</summary>
     public TimeSpan Waiting => appends.Waiting;
 
     /// <returns>The error if the append failed at once; else null.</returns>
     public DaybookException? Append(Batch batch)
     {
+        Invariant.Holds(batch.Entry.First == _next, "offsets are dense (invariant J1)");
+        _next = batch.Entry.Next;
         var append = sequencer.AppendAsync(batch);
         feed.Offer(batch.Entry);
         commands.Offer(batch.Entry.Next, batch.Entry.Bytes.Span);
         if (append.IsFaulted)
             return ErrorOf(append);
+        _entries.Enqueue(batch.Entry.Entry);
         appends.Add(append);
         return null;
     }
@@ -32,12 +39,15 @@ internal sealed class EntryWriter(
     {
         error = null;
         if (!appends.TryTake(out var append))
+        {
             appends.Await();
-        else if (append.IsCompletedSuccessfully)
-            return true;
+            return false;
+        }
+        if (append.IsCompletedSuccessfully)
+            Invariant.Holds(append.Result.Value == _entries.Dequeue(), "replies wait for their own entry to be durable (invariant J4)");
         else
             error = ErrorOf(append);
-        return false;
+        return error is null;
     }
 
     /// <summary>Continues the journal in a new ledger. Never throws.</summary>

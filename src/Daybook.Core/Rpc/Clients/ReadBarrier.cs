@@ -10,7 +10,7 @@ namespace Daybook.Core.Rpc;
 /// <param name="time">Limits the wait. It must run even if a test has stopped the book's clock.</param>
 internal sealed class ReadBarrier(IPartitionClient partitions, TimeProvider time)
 {
-    /// <summary>Reads must stay available while a transaction is in doubt or an owner is unreachable.</summary>
+    /// <summary>A transaction can stay in doubt for as long as its coordinator has no owner.</summary>
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(5);
 
     /// <summary>The records of a partition, including those of all these commands.</summary>
@@ -21,8 +21,8 @@ internal sealed class ReadBarrier(IPartitionClient partitions, TimeProvider time
     }
 
     /// <summary>Waits for those commands' events in the streams that have a prefix, which may be empty.</summary>
-    /// <returns>An offset after those events, or 0 if the owner has not responded in time.</returns>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>: the owner has no room for the request.</exception>
+    /// <returns>An offset after those events; 0 in a standby that cannot ask the owner.</returns>
+    /// <exception cref="DaybookException">A transient error if the read could lack some of them.</exception>
     public async ValueTask<JournalOffset> PassAsync(PartitionId partition, string prefix, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(s_longestWait, time);
@@ -31,14 +31,16 @@ internal sealed class ReadBarrier(IPartitionClient partitions, TimeProvider time
         {
             return await partitions.QueryAsync(new BarrierRpc(partition, prefix), ending.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (LetsReadContinue(e))
+        catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"The read could lack acknowledged events, because partition {partition} has a transaction in doubt, or its owner does " +
+                "not respond. Try again.");
+        }
+        catch (DaybookException) when (partitions is LocalPartitionClient { Router: var router } && !router.Map.All.Any(router.Owns))
+        {
             return default;
         }
     }
-
-    /// <summary>The owner is missing or broken, or the time is up. An overloaded one can respond to a retry.</summary>
-    private static bool LetsReadContinue(Exception error) =>
-        error is OperationCanceledException or DaybookException { Code: not ErrorCode.Overloaded };
 }

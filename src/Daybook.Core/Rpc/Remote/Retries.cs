@@ -13,13 +13,18 @@ namespace Daybook.Core.Rpc;
 /// <param name="time">Measures them.</param>
 internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider time)
 {
+    public ValueTask<T> RunAsync<T>(Func<TimeSpan, ValueTask<T>> ask, bool isEndless, CancellationToken cancellationToken) =>
+        RunAsync(ask, isEndless, failed: null, cancellationToken);
+
     /// <summary>Asks until there is a response.</summary>
     /// <param name="ask">One attempt, given how long it may take.</param>
     /// <param name="isEndless">True for a request that is answered when something has happened: only its caller ends the wait.</param>
+    /// <param name="failed">Is told of each failure that another attempt follows.</param>
     /// <param name="cancellationToken">Ends the pauses.</param>
     /// <exception cref="DaybookException">The last failure. An <see cref="InDoubtException"/> when an attempt may have had its
     /// effect.</exception>
-    public async ValueTask<T> RunAsync<T>(Func<TimeSpan, ValueTask<T>> ask, bool isEndless, CancellationToken cancellationToken)
+    public async ValueTask<T> RunAsync<T>(
+        Func<TimeSpan, ValueTask<T>> ask, bool isEndless, Action<DaybookException>? failed, CancellationToken cancellationToken)
     {
         var attempts = new Attempts(limit, isEndless, time);
         while (true)
@@ -31,6 +36,7 @@ internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider 
             catch (DaybookException e) when (attempts.Handles(e))
             {
                 attempts.Failed(e);
+                failed?.Invoke(e);
             }
             await scheduler.DelayAsync(attempts.Pause, time, cancellationToken).ConfigureAwait(false);
         }

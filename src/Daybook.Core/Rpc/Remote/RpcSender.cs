@@ -18,6 +18,8 @@ internal delegate ValueTask<byte[]> RpcCall(PartitionId partition, byte[] reques
 internal sealed class RpcSender(
     Func<Guid> book, DaybookOptions options, RpcCall call, Scheduler scheduler, TimeProvider time)
 {
+    private const int MostSlowFailures = 3;
+
     private readonly Retries _retries = new(options.RequestTimeout, scheduler, time);
     private readonly AdmissionLimit _admission = AdmissionLimit.For(options, scheduler, time);
     private readonly CommandProgress[] _progress = [.. Enumerable.Range(0, options.Partitions).Select(_ => new CommandProgress(time))];
@@ -71,21 +73,25 @@ internal sealed class RpcSender(
         }
     }
 
-    /// <summary>Asks anything else. The timeout starts again whenever the owner responds that it is still working.</summary>
+    /// <summary>Asks anything else. The timeout starts again whenever the owner responds that it is still working. A request that
+    /// fails slowly would thus be repeated for ever, so its failures are counted too.</summary>
     public async ValueTask<TResponse> AskAsync<TResponse>(RpcRequest<TResponse> request, CancellationToken cancellationToken)
     {
         _admission.Enter(request.Class);
         try
         {
             var (ticket, frame) = (request.MayBeSlow ? scheduler.NewId() : default(Guid?), default(byte[]));
-            while (true)
+            DaybookException? failure = null;
+            for (var failedRounds = 0; ; failure = null)
             {
                 var (isDone, answer) = await _retries.RunAsync(
                     timeout => AttemptAsync(request, frame ??= RpcFrame.Of(request, book(), ticket), timeout),
-                    isEndless: request.Waits, cancellationToken).ConfigureAwait(false);
+                    isEndless: request.Waits, ticket is null ? null : e => failure = e, cancellationToken).ConfigureAwait(false);
                 if (isDone)
                     return answer!;
                 cancellationToken.ThrowIfCancellationRequested();
+                if (failure is not null && !request.Waits && ++failedRounds > MostSlowFailures)
+                    throw failure;
             }
         }
         finally

@@ -106,7 +106,8 @@ public sealed class StateReadModelTests
         Assert.Equal(first, await VersionAsync(Builder().AddReadModel<Seat>(repliesWait: true, index => index.By(seat => seat.Price))));
         Assert.NotEqual(first, await VersionAsync(Builder(centsPerUnit: 10).AddReadModel<Seat>()));
         Assert.NotEqual(first, await VersionAsync(Builder().AddReadModel<Seat>(revision: 1)));
-        Assert.NotEqual(first, await VersionAsync(Builder().AddReadModel<Seat>(order: ProjectionOrder.ByCommand)));
+        Assert.Equal(first, await VersionAsync(Builder().AddReadModel<Seat>(order: ByCommand)));
+        Assert.NotEqual(first, await VersionAsync(Builder().AddReadModel<Seat>(order: ByPartition)));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Daybook.Core.Tests.Engine;
 using static Daybook.Core.Tests.Projections.States.Theater;
 
@@ -22,6 +23,18 @@ public sealed class StateRefusalTests
     [Fact]
     public Task Private_setter_is_named() => ExpectAsync(
         () => new DaybookBuilder().UseMemory().AddAggregate<Diary>().AddReadModel<Diary>(), "Last", "JsonInclude");
+
+    [Fact]
+    public Task Ignored_member_that_the_fold_uses_is_named() => ExpectAsync(
+        () => new DaybookBuilder().UseMemory().AddAggregate<Cart>().AddReadModel<Cart>(), "'LastNote'", "JsonInclude");
+
+    [Fact]
+    public async Task Ignored_member_that_the_fold_leaves_alone_is_accepted()
+    {
+        await using var book = await new DaybookBuilder().UseMemory().AddAggregate<Pad>().AddReadModel<Pad>().OpenAsync();
+
+        Assert.Equal(0, await book.ReadModel<Pad>().Query().CountAsync());
+    }
 
     [Fact]
     public Task State_without_a_registration_is_refused() =>
@@ -62,6 +75,30 @@ public sealed class StateRefusalTests
 
     [EventType("theater.booked.v1")]
     public sealed record Booked([Tag] string Stage);
+
+    public sealed class Cart
+    {
+        public int Notes { get; set; }
+
+        [JsonIgnore]
+        public string? LastNote { get; set; }
+
+        public void Apply(Noted e)
+        {
+            Notes++;
+            LastNote = e.Text;
+        }
+    }
+
+    public sealed class Pad
+    {
+        public int Notes { get; set; }
+
+        [JsonIgnore]
+        public List<string> Drafts { get; } = [];
+
+        public void Apply(Noted e) => Notes += e.Text.Length;
+    }
 
     public sealed record Patron(string? Name)
     {

@@ -1,7 +1,6 @@
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
-using Daybook.Projections;
 using Daybook.Testing.Faults;
 
 namespace Daybook.Core.Tests.Reading;
@@ -13,22 +12,19 @@ public sealed class ExtentTests
     {
         var ledgers = new FaultyLedgerStore(new MemoryLedgerStore());
         await using var book = await Books.OpenAsync(ledgers, new MemoryCoordinator(), o => o.Partitions = 1);
-        var source = new OrderedSource(1);
-        source.Connect(book.Client.Transactions, book.Client.Partitions, router: null);
         await book.Send(new Open("a", 100));
         ledgers.HoldAcknowledgements();
         var change = book.Send(new Change("a", 5)).AsTask();
         await ledgers.WhenHeldAsync(1);
 
         var extent = book.Client.Transactions.Source().MeasureAsync(default, default).AsTask();
-        var range = source.MeasureAsync(default, default);
         var afterBoth = new InspectRequest<bool>(_ => true);
         book.OwnerOf(default).Post(afterBoth);
         await afterBoth.Task;
-        Assert.False(extent.IsCompleted || range.IsCompleted);
+        Assert.False(extent.IsCompleted);
         ledgers.Release();
 
         var end = Assert.IsType<Outcome.Accepted>(await change).Position.Offset.Plus(1);
-        Assert.Equal((end, end), ((await extent).End, (await range).End));
+        Assert.Equal(end, (await extent).End);
     }
 }

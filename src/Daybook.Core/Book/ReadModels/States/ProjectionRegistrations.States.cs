@@ -27,8 +27,8 @@ internal sealed partial class ProjectionRegistrations
         OpenProjection Open(IProjectionSink sink, ProjectionParts parts)
         {
             var models = parts.Models!;
-            var projection = new StateProjection<TState>(added.In(models.First), models, indexes);
-            return ComputedProjections.Open(projection, () => OpenDocuments(sink, projection))
+            var projection = new StateProjection<TState>(added.In(models.First), models, indexes, parts.Site.IsFinalized);
+            return ComputedProjections.Open(projection.GetType(), projection.Id, () => OpenDocuments(sink, projection))
                 with { Audience = projection.Audience, RepliesWait = repliesWait, State = typeof(TState) };
         }
     }

@@ -19,12 +19,12 @@ internal sealed class RedactedState(AggregateModel aggregate, StreamId stream)
     /// <returns>Null if no read model has the state that the notice is about.</returns>
     public static RedactedState? Of(RecordedEvent notice) => notice.AsStored.Attachment.Value as RedactedState;
 
-    /// <summary>Adds a later state that an atomic build may have reached: it gets a transaction at its decision, which can precede the
+    /// <summary>Adds a later state that a build by command may have reached: it gets a transaction at its decision, which can precede the
     /// notice although the partition has recorded the commit after it.</summary>
     public void AddLater(object? kept) => _later.Add(HashOf(aggregate.Form.Open(kept)));
 
     /// <summary>The document without the old values.</summary>
-    /// <exception cref="DaybookException">It cannot be told, so the projection parks.</exception>
+    /// <exception cref="DaybookException">It cannot be told, so the projection reloads its states, or parks.</exception>
     public object? Replace(object? document)
     {
         if (Failure is not null)

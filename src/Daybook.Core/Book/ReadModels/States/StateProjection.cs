@@ -6,11 +6,14 @@ namespace Daybook;
 /// <summary>Keeps the state of each aggregate of one type as a document, by the aggregate's own fold.</summary>
 /// <remarks>The attribute only marks it; see <see cref="ComputedProjections"/> for the name and version.</remarks>
 [Projection("")]
-internal sealed class StateProjection<TState>(StateBuild build, CurrentModel models, Action<DocumentIndexes<TState>>? declare)
+internal sealed class StateProjection<TState>(
+    StateBuild build, CurrentModel models, Action<DocumentIndexes<TState>>? declare, Func<bool> isFinalized)
     : IDocumentProjection<TState>, IIndexedProjection<TState>, IComputedProjection
     where TState : class
 {
     public ProjectionId Id => build.Id;
+
+    public int? KeptVersion => isFinalized() ? null : build.FormerVersion;
 
     /// <summary>A state can fold the events of its timers, and they count in its version.</summary>
     public EventAudience Audience
@@ -23,6 +26,7 @@ internal sealed class StateProjection<TState>(StateBuild build, CurrentModel mod
             {
                 KeepsDocuments = true,
                 Declared = DeclaredEvents.Of(Id.Name, models.First.Aggregate(typeof(TState)).Category),
+                States = new StateSource(models, typeof(TState)),
                 Order = new OrderRule(GetType(), build.Order),
             };
         }
@@ -34,6 +38,8 @@ internal sealed class StateProjection<TState>(StateBuild build, CurrentModel mod
     {
         var model = models.Now;
         var aggregate = model.Aggregate(typeof(TState));
+        if (projected.Body is LoadedState)
+            return [KeyOf(projected.Recorded.Stream.Value)];
         if (NoticeIn(projected) is EventRedacted redacted)
             return RedactedState.Of(projected.Recorded)?.Type == typeof(TState) ? [KeyOf(redacted.Stream)] : [];
         if (NoticeIn(projected) is AggregateDeleted deleted)
@@ -50,6 +56,8 @@ internal sealed class StateProjection<TState>(StateBuild build, CurrentModel mod
     public TState? Apply(string key, TState? document, ProjectedEvent projected)
     {
         var aggregate = models.Now.Aggregate(typeof(TState));
+        if (projected.Body is LoadedState loaded)
+            return DocumentOf(aggregate, key, loaded.Kept);
         if (NoticeIn(projected) is AggregateDeleted)
             return null;
         if (NoticeIn(projected) is EventRedacted)
@@ -59,6 +67,11 @@ internal sealed class StateProjection<TState>(StateBuild build, CurrentModel mod
             return null; // only the events that it shared are left
         var kept = document is null ? null : Restore(aggregate.Form, document);
         aggregate.TryFold(ref kept, projected.Body, context);
+        return DocumentOf(aggregate, key, kept);
+    }
+
+    private static TState? DocumentOf(AggregateModel aggregate, string key, object? kept)
+    {
         if (kept is null)
             return null;
         var state = (TState)aggregate.Form.Open(kept)!;

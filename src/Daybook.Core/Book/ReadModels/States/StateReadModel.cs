@@ -8,13 +8,12 @@ namespace Daybook;
 /// <summary>What a model makes of a <see cref="StateReadModel"/>.</summary>
 /// <param name="Id">Its version changes with everything that decides the content of the documents.</param>
 /// <param name="Order">By command or by partition.</param>
-internal readonly record struct StateBuild(ProjectionId Id, ProjectionOrder Order);
+/// <param name="FormerVersion">The version that releases up to 0.6.0 give the same registration.</param>
+internal readonly record struct StateBuild(ProjectionId Id, ProjectionOrder Order, int FormerVersion);
 
 /// <summary>A read model of an aggregate's states, as the application has registered it.</summary>
 internal sealed record StateReadModel(Type State, string Name, ProjectionOrder Order, int Revision)
 {
-    private const int LeastVersion = 100_000_000;
-    private const uint Versions = 900_000_000;
     private const string OwnProjection = "Write a projection with the members that queries need, and register it with AddProjection";
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no projection can have the name.</exception>
@@ -34,12 +33,17 @@ internal sealed record StateReadModel(Type State, string Name, ProjectionOrder O
         var isTagged = aggregate.Tags?.Names(aggregate) == true;
         if (WhyRefused(aggregate, isTagged) is { } why)
             throw Refusal(why);
-        var isByCommand = Order == ProjectionOrder.ByCommand || isTagged; // a tagged event comes with the partition of another aggregate
-        var text = string.Create(CultureInfo.InvariantCulture,
-            $"{aggregate.Category} {aggregate.BuiltFold.Written} {aggregate.ShapeFingerprint} {isByCommand} {Revision} ");
-        var hash = FoldIdentity.IdOf(text + PropertyCode.Of(State), version: 1);
-        return new(new ProjectionId(Name, LeastVersion + (int)(hash % Versions)),
-            isByCommand ? ProjectionOrder.ByCommand : ProjectionOrder.ByPartition);
+        var isByCommand = Order != ProjectionOrder.ByPartition || isTagged; // a tagged event comes with the partition of another aggregate
+        var properties = PropertyCode.Of(State);
+        var order = isByCommand ? ProjectionOrder.ByCommand : ProjectionOrder.ByPartition;
+        return new(new ProjectionId(Name, VersionOf(isByCommand)), order, VersionOf(Order == ProjectionOrder.ByCommand || isTagged));
+
+        int VersionOf(bool byCommand)
+        {
+            var text = string.Create(CultureInfo.InvariantCulture,
+                $"{aggregate.Category} {aggregate.BuiltFold.Written} {aggregate.ShapeFingerprint} {byCommand} {Revision} {properties}");
+            return ComputedProjections.VersionOf(FoldIdentity.IdOf(text, version: 1));
+        }
     }
 
     public DaybookException Refusal(string causeAndRemedy) =>
@@ -52,6 +56,9 @@ internal sealed record StateReadModel(Type State, string Name, ProjectionOrder O
                 $"data to an aggregate of its own. Or: {OwnProjection}; it must handle DataSubjectForgotten";
         if (aggregate.Form.WhyUnstored is { } loss)
             return $"the state does not read back from JSON. {loss} Or: {OwnProjection}";
+        if (aggregate.IgnoredInFold is { } member)
+            return $"its Create or Apply methods use '{member}', which has [JsonIgnore], so a document would lose its value between two " +
+                $"events. Store it, with [JsonInclude] if it is not public. Or: {OwnProjection}";
         if (aggregate.IsPlainClass && !TypeReflection.IsSupported)
             return $"a program without reflection cannot check that JSON keeps all members of a class that changes itself. {OwnProjection}";
         if (aggregate.BuiltFold.Unverified is { } fold)

@@ -38,7 +38,7 @@ internal sealed class StateRedactions(CurrentModel models, IReadOnlyDictionary<T
         var state = new RedactedState(aggregate, stream);
         try
         {
-            var isMerged = build.Order == ProjectionOrder.ByCommand && Partitions.Map.Count > 1;
+            var isMerged = build.Order != ProjectionOrder.ByPartition && Partitions.Map.Count > 1;
             var overlapEnd = isMerged ? notice.Metadata.Time + s_overlap : DateTimeOffset.MinValue;
             await FoldAsync(state, aggregate, stream, notice.Position.Offset, overlapEnd, cancellationToken).ConfigureAwait(false);
         }

@@ -10,14 +10,11 @@ internal sealed record BuildStatus(ProjectionStatus Whole, IProjectionCheckpoint
     /// <summary>How many events the read model has skipped in each partition.</summary>
     public int[] Skipped { get; init; } = [];
 
-    /// <summary>Null if the build stops as a whole.</summary>
-    public ParkedPartitions? Parked { get; init; }
-
     /// <summary>The row of one partition, given the end of its journal.</summary>
     public ProjectionStatus On(PartitionId partition, JournalOffset head)
     {
         var checkpoint = At?[partition] ?? default;
-        var row = Whole with
+        return Whole with
         {
             Partition = partition,
             Checkpoint = checkpoint,
@@ -27,10 +24,5 @@ internal sealed record BuildStatus(ProjectionStatus Whole, IProjectionCheckpoint
             Order = Mark?.View ?? Whole.Order,
             HasLeftOrder = Mark is { HasLeft: true },
         };
-        // The warning is about the whole build, so one partition shows it.
-        var isActive = row.State is ProjectionState.Starting or ProjectionState.CatchingUp or ProjectionState.Running;
-        if (partition != default && row.IsIncomplete && isActive)
-            row = row with { Code = null, Error = null };
-        return row.State != ProjectionState.Stopped && Parked?.Find(partition) is { } poison ? Parked.Describe(row, poison) : row;
     }
 }

@@ -6,17 +6,13 @@ namespace Daybook.Projections;
 internal sealed class LocalBuild : IBuild
 {
     private readonly HostedBuild _build;
-    private readonly ParkedPartitions? _parked;
     private readonly RunnerJob _job;
 
     public LocalBuild(HostedBuild build, HostedPartition site, BuildLead lead)
     {
-        var order = build.Order!;
         _build = build;
         Lead = lead;
-        if (!order.StopsAsAWhole)
-            _parked = new ParkedPartitions(build.Writer, lead.ClaimOf(site.Feed.Epoch), build.Context, () => _job!.Restart());
-        _job = new RunnerJob(build, site, lead, setup => new OrderedBatches(setup, site.Journal, site.Source!, order, _parked));
+        _job = new RunnerJob(build, site, lead, setup => new OrderedBatches(setup, site.Journal, build.Order!));
     }
 
     public BuildLead Lead { get; }
@@ -26,8 +22,6 @@ internal sealed class LocalBuild : IBuild
     public IEnumerable<RunnerJob> Jobs => [_job];
 
     public bool HasCaughtUp => _job.HasCaughtUp;
-
-    private bool HasWholeCommands => _job.Runner.Merged!.HasWholeCommands;
 
     public RunnerJob? JobOn(PartitionId partition) => _job;
 
@@ -44,15 +38,10 @@ internal sealed class LocalBuild : IBuild
     {
         try
         {
-            while (true)
-            {
-                var isByCommand = HasWholeCommands;
-                var resolved = target.IsResolved ? target
-                    : await _build.Index.ResolveAsync(target, isByCommand, cancellationToken).ConfigureAwait(false);
-                var stored = await _job.WaitAsync(resolved, cancellationToken).ConfigureAwait(false);
-                if (!isByCommand || _parked is null || HasWholeCommands) // it may have left the order meanwhile
-                    return target.IsQuery ? ((OrderedCheckpoint)stored).Offsets : [];
-            }
+            var resolved = target.IsResolved ? target
+                : await _build.Index.ResolveAsync(target, _job.Runner.Merged!.HasWholeCommands, cancellationToken).ConfigureAwait(false);
+            var stored = await _job.WaitAsync(resolved, cancellationToken).ConfigureAwait(false);
+            return target.IsQuery ? ((OrderedCheckpoint)stored).Offsets : [];
         }
         catch (DaybookException e) when (e.Code == ErrorCode.NotOwner && Site.IsStandIn && !target.IsAtOwner)
         {
@@ -60,19 +49,10 @@ internal sealed class LocalBuild : IBuild
         }
     }
 
-    public void Resume(PartitionId partition, Position? skip)
-    {
-        if (_parked?.TryResume(partition, skip) != true)
-            _job.Runner.Resume(skip);
-    }
+    public void Resume(PartitionId partition, Position? skip) => _job.Runner.Resume(skip);
 
     public ValueTask AcceptIncompleteAsync(HostedPartition site, CancellationToken cancellationToken) =>
         _job.AcceptIncompleteAsync(cancellationToken);
 
-    public async ValueTask DisposeAsync()
-    {
-        await _job.DisposeAsync().ConfigureAwait(false);
-        if (_parked is not null)
-            await _parked.EndAsync().ConfigureAwait(false);
-    }
+    public ValueTask DisposeAsync() => _job.DisposeAsync();
 }

@@ -45,7 +45,7 @@ internal sealed class RemoteBuild(HostedBuild build, BuildLead? lead) : IBuild
     public ValueTask PlaceAsync(PartitionId partition, HostedPartition? site)
     {
         _known.TryRemove(partition, out _);
-        if (lead is not null && site is { IsLive: true, IsStandIn: false, Source.IsSpread: true })
+        if (lead is not null && site is { IsLive: true, IsStandIn: false } && build.Context.Site.IsSpread)
             _job ??= build.Context.Jobs.Start(new("projection-status") { Instance = build.Name }, FollowAsync, _ended.Token);
         return default;
     }
@@ -100,12 +100,13 @@ internal sealed class RemoteBuild(HostedBuild build, BuildLead? lead) : IBuild
     private async Task<bool> TryWaitAtLeadAsync(BuildTarget target, CancellationToken token)
     {
         var position = target.Positions[0];
-        var site = build.SiteOn(position.Partition) is { IsLive: true } live ? live : throw build.NotOwned(position.Partition);
+        if (build.SiteOn(position.Partition) is not { IsLive: true })
+            throw build.NotOwned(position.Partition);
         try
         {
             var command = target.Kind == TargetKind.Released ? RunnerCommand.Settle : RunnerCommand.Wait;
             return _job is not null && (await TrySendAsync(command, position, token).ConfigureAwait(false)
-                || (await ReadSinkAsync(site.Source!.Count, token).ConfigureAwait(false) is { } stored && target.IsReachedBy(stored)));
+                || (await ReadSinkAsync(token).ConfigureAwait(false) is { } stored && target.IsReachedBy(stored)));
         }
         catch (DaybookException e) when (IsMoving(e))
         {
@@ -170,18 +171,18 @@ internal sealed class RemoteBuild(HostedBuild build, BuildLead? lead) : IBuild
 
     private async Task RefreshAsync(CancellationToken token)
     {
-        if (Owned is not [var first, ..] owned)
+        if (Owned is not [_, ..] owned)
             return;
         var request = new BuildStatusesRpc(lead!.Partition, build.Writer.Projection, build.Writer.Build, owned.ConvertAll(site => site.Id));
         var statuses = await build.Index.Owners.QueryAsync(request, token).ConfigureAwait(false);
         statuses.ForEach(Learn);
         if (statuses is [])
-            await ReadSinkAsync(first.Source!.Count, token).ConfigureAwait(false);
+            await ReadSinkAsync(token).ConfigureAwait(false);
     }
 
-    private async Task<OrderedCheckpoint?> ReadSinkAsync(int partitions, CancellationToken token)
+    private async Task<OrderedCheckpoint?> ReadSinkAsync(CancellationToken token)
     {
-        if (await build.Order!.ReadAsync(partitions, token).ConfigureAwait(false) is not { } stored)
+        if (await build.Order!.ReadAsync(token).ConfigureAwait(false) is not { } stored)
             return null;
         foreach (var site in Owned)
         {

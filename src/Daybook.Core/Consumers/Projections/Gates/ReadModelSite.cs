@@ -1,3 +1,6 @@
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+
 namespace Daybook.Projections;
 
 /// <summary>The place of a process in its book, as far as it decides whether read models may be read there.</summary>
@@ -9,7 +12,10 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
     public static ReadModelSite None { get; } = new(static () => null, IsSpread: true);
 
     /// <summary>Returns the read index of this process. A client has one once it has connected.</summary>
-    public Func<ReadIndex> Index { get; init; } = static () => throw new DaybookException(ErrorCode.Unavailable, "No book is open.");
+    public Func<ReadIndex> Index { get; init; } = static () => throw NoBook();
+
+    /// <summary>Returns what opens the merges of ordered builds; with true, of stand-ins, which read the ledgers.</summary>
+    public Func<bool, TransactionReaders> Readers { get; init; } = static _ => throw NoBook();
 
     /// <summary>Returns the id of the book; null while it is not known, and in a client.</summary>
     public Func<Guid?> Book { get; init; } = static () => null;
@@ -19,6 +25,15 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
 
     /// <summary>Returns whether a version may continue a build that an earlier release began in another order.</summary>
     public Func<ProjectionId, CancellationToken, ValueTask<bool>> KeepsOrder { get; init; } = static (_, _) => new(false);
+
+    /// <summary>Returns whether no earlier release can open the book any more.</summary>
+    public Func<bool> IsFinalized { get; init; } = static () => true;
+
+    /// <summary>Waits for the first attempt to open the book's store. Returns null if that has failed, and in a client.</summary>
+    public Func<CancellationToken, ValueTask<StoredBook?>> Storage { get; init; } = static _ => default;
+
+    /// <summary>Whether the program has a retention policy.</summary>
+    public bool HasRetention { get; init; }
 
     /// <summary>Returns whether the process has had no reason to wait for the book, and so expects to own it.</summary>
     public Func<bool> ExpectsBook { get; init; } = static () => false;
@@ -34,4 +49,6 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
 
     /// <summary>Where no owner runs the versions of this process; null if nothing looks for that.</summary>
     public Vacancies? Vacancies { get; init; }
+
+    private static DaybookException NoBook() => new(ErrorCode.Unavailable, "No book is open.");
 }

@@ -19,12 +19,14 @@ internal sealed class VersionSurvey
         _lent = byOwner[false].Where(each => each.IsLent).ToDictionary(each => each.Partition);
         _others = others.ToLookup(each => each.Partition);
         _unfinished = [.. others.Where(each => !each.HasCaughtUp).Select(each => each.Projection.Version)];
-        HasRival = others.Exists(IsRunning);
+        Running = [.. others.Where(IsRunning).Select(each => each.Projection).Distinct()];
         Partitions = byOwner[true].Concat(others).Select(each => each.Partition.Value + 1).DefaultIfEmpty(1).Max();
     }
 
-    /// <summary>Whether some process runs another version.</summary>
-    public bool HasRival { get; }
+    /// <summary>The other versions that some process runs.</summary>
+    public ProjectionId[] Running { get; }
+
+    public bool HasRival => Running.Length > 0;
 
     /// <summary>Whether the processes of other versions see this one as their rival.</summary>
     public bool IsAnnounced => _own.Values.Any(IsRunning);
@@ -60,5 +62,5 @@ internal sealed class VersionSurvey
     public VersionCheckpoint? LeaderOn(PartitionId partition, bool mustRun) => _others[partition]
         .Where(other => !_unfinished.Contains(other.Projection.Version) && (!mustRun || IsRunning(other))).MaxBy(other => other.Next.Value);
 
-    private static bool IsRunning(VersionCheckpoint checkpoint) => checkpoint.State is not (null or ProjectionState.Stopped);
+    public static bool IsRunning(VersionCheckpoint checkpoint) => checkpoint.State is not (null or ProjectionState.Stopped);
 }

@@ -213,7 +213,7 @@ internal sealed class HostedBuild : IAsyncDisposable
         _checks[site.Id] = (site, Context.Jobs.StartOnce(options, async (job, token) =>
         {
             job.Progress.Idle();
-            await Order!.ClaimedAsync(site.Source!.IsSpread, token).ConfigureAwait(false);
+            await Order!.ClaimedAsync(Context.Site.IsSpread, token).ConfigureAwait(false);
             job.Progress.Begin();
             try
             {

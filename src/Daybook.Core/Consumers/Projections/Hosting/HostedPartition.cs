@@ -20,9 +20,6 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
     /// <summary>Where the book notes read models that lack events; null outside a book.</summary>
     public IncompleteRecord? Incomplete { get; init; }
 
-    /// <summary>What ordered builds read; null outside a book.</summary>
-    public OrderedSource? Source { get; init; }
-
     /// <summary>Is cancelled when the feed's owner is gone.</summary>
     public CancellationToken Ownership { get; init; }
 
@@ -36,25 +33,26 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
     public bool IsLive => feed is not PartitionFeed { IsStopped: true };
 
     /// <summary>Whether one of several owners has lost the partition. That is routine, so it reports nothing of it.</summary>
-    public bool HasMoved => Source is { IsSpread: true } && !IsLive;
+    public bool HasMoved => Incomplete is not null && context.Site.IsSpread && !IsLive;
 
     /// <summary>The batches of this partition alone.</summary>
     public BatchSource BatchesOf(RunnerSetup setup) => setup.Writer is SideEffect effect
-        ? new EffectBatches(setup, effect, feed, TailFor(setup)) { Journals = Source }
+        ? new EffectBatches(setup, effect, feed, TailFor(setup)) { Journals = Incomplete is null ? null : context.Site.Index().Owners }
         : new PartitionBatches(setup, feed, setup.Build.Feed is null && !setup.IsMirror ? TailFor(setup) : null);
 
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     public OrderReport? ReportOf(ProjectionBuild build, BuildOrder? order) =>
-        build.Feed is null && Source is not null && Incomplete is not null && build.Writer is not SideEffect
+        build.Feed is null && Incomplete is not null && build.Writer is not SideEffect
         && EventAudience.In(context, build.Writer.Projection.Name) is { Order: { } rule, Mirror: null }
-            ? new(rule, build.Writer, Source, Incomplete.OfWholeBuilds, order)
+            ? new(rule, build.Writer, context.Site, Incomplete.OfWholeBuilds, order)
             : null;
 
     /// <summary>Null where the sink is not checked for lost commits.</summary>
     public CheckpointGuard? GuardOf(IProjectionWriter writer, bool isOrdered) => context.Watch is { } watch
         ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))
         {
-            Keys = [.. (isOrdered ? Source!.Partitions : [Id]).Select(each => new CheckpointKey(writer.Projection, writer.Build, each))],
+            Keys = [.. (isOrdered ? context.Site.Index().Map.All : [Id])
+                .Select(each => new CheckpointKey(writer.Projection, writer.Build, each))],
         }
         : null;
 
@@ -62,7 +60,7 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
     public Completeness? CompletenessOf(IProjectionWriter writer, bool isOrdered) =>
         Incomplete is not null && feed is PartitionFeed owned && writer is not SideEffect
         && EventAudience.In(context, writer.Projection.Name) is { GetsNamedOnly: false } audience
-            ? new(isOrdered ? Incomplete.OfWholeBuilds : Incomplete, writer, owned, context.Logger)
+            ? new(isOrdered ? Incomplete.OfWholeBuilds : Incomplete, writer, owned)
             {
                 IsMirror = audience.Mirror is not null,
             }

@@ -135,7 +135,7 @@ public sealed partial class ProjectionHost
         if (_stopped || Array.Exists(BuildsOf(projection), build => build.SiteOn(partition) is { HasMoved: false }))
             return BuildsOn(projection, partition);
         var builds = Array.FindAll(BuildsOf(projection), build => build.Running is LocalBuild
-            || (build.Order is { IsOrdered: true, StopsAsAWhole: true } && build.Sites.Any(site => site.IsLive)));
+            || (build.Order is { IsOrdered: true } && build.Sites.Any(site => site.IsLive)));
         return builds.Length > 0
             ? builds
             : throw new DaybookException(ErrorCode.NotOwner,

@@ -74,7 +74,7 @@ public sealed partial class ProjectionHost : IBuildOwners
     /// <summary>Runs one projection on a partition that another process owns, until this one attaches the partition.</summary>
     /// <returns>False if this process owns it, or the host was stopped.</returns>
     internal async ValueTask<bool> StandInAsync(
-        string projection, PartitionFeed feed, IncompleteRecord incomplete, OrderedSource source, CancellationToken cancellationToken)
+        string projection, PartitionFeed feed, IncompleteRecord incomplete, CancellationToken cancellationToken)
     {
         if (_context.Book is { } book)
             await book.Pauses.RefreshAsync(cancellationToken).ConfigureAwait(false);
@@ -83,7 +83,7 @@ public sealed partial class ProjectionHost : IBuildOwners
             return false;
         _partitions.StandIns[(projection, feed.Partition)] = new HostedPartition(feed, _context)
         {
-            Incomplete = incomplete, Source = source, IsStandIn = true, Number = Attachments,
+            Incomplete = incomplete, IsStandIn = true, Number = Attachments,
         };
         await PlaceAsync(feed.Partition, []).ConfigureAwait(false);
         return true;

@@ -78,7 +78,7 @@ public sealed partial class ProjectionHost : IProjections, IAsyncDisposable
     /// <param name="cancellationToken">Stops waiting for the earlier feed's runners to end.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host was stopped.</exception>
     public ValueTask AttachAsync(IEventFeed feed, CancellationToken cancellationToken = default) =>
-        AttachAsync(feed, null, null, CancellationToken.None, cancellationToken);
+        AttachAsync(feed, null, CancellationToken.None, cancellationToken);
 
     /// <summary>Stops all projections on a partition and waits for them to finish. It does nothing if none is running.</summary>
     public async ValueTask DetachAsync(PartitionId partition, CancellationToken cancellationToken = default)
@@ -145,17 +145,13 @@ public sealed partial class ProjectionHost : IProjections, IAsyncDisposable
 
     /// <summary>Attaches a partition of a book, which records the read models that lack events.</summary>
     internal async ValueTask AttachAsync(
-        IEventFeed feed, IncompleteRecord? incomplete, OrderedSource? source, CancellationToken ownership,
-        CancellationToken cancellationToken)
+        IEventFeed feed, IncompleteRecord? incomplete, CancellationToken ownership, CancellationToken cancellationToken)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_stopped)
             throw Stopped($"partition {feed.Partition} cannot be attached");
         List<HostedPartition> gone = _partitions.Attached.TryGetValue(feed.Partition, out var before) ? [before] : [];
-        var site = new HostedPartition(feed, _context)
-        {
-            Incomplete = incomplete, Source = source, Ownership = ownership, Number = Attachments,
-        };
+        var site = new HostedPartition(feed, _context) { Incomplete = incomplete, Ownership = ownership, Number = Attachments };
         _partitions.Attached[feed.Partition] = site;
         foreach (var standIn in _partitions.StandIns.Where(each => each.Key.Partition == feed.Partition))
         {

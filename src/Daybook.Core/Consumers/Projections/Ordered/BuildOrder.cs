@@ -36,9 +36,6 @@ internal sealed class BuildOrder(IAtomicWriter writer, ProjectionRunnerContext c
     /// <inheritdoc cref="OrderRule.Wanted"/>
     public ProjectionOrder Wanted => IsUnmarked ? ProjectionOrder.ByCommand : Rule.Wanted;
 
-    /// <inheritdoc cref="OrderRule.StopsAsAWhole"/>
-    public bool StopsAsAWhole => IsUnmarked || Rule.StopsAsAWhole;
-
     private ProjectionLeads Leads => context.Site.Leads!;
 
     /// <summary>Precedes each claim, so that the runner reports a sink that fails. A runner that does not fit the stored build claims
@@ -70,7 +67,7 @@ internal sealed class BuildOrder(IAtomicWriter writer, ProjectionRunnerContext c
 
     /// <summary>Reads the stored checkpoint, for a process without the runner.</summary>
     /// <returns>Null if the build does not follow the order, or has not started.</returns>
-    public async ValueTask<OrderedCheckpoint?> ReadAsync(int partitions, CancellationToken cancellationToken)
+    public async ValueTask<OrderedCheckpoint?> ReadAsync(CancellationToken cancellationToken)
     {
         using var turn = await _choosing.EnterAsync(cancellationToken).ConfigureAwait(false);
         var text = await writer.ReadPositionAsync(cancellationToken).ConfigureAwait(false);
@@ -78,7 +75,7 @@ internal sealed class BuildOrder(IAtomicWriter writer, ProjectionRunnerContext c
         _hasChosen &= start == _start;
         _start = start;
         NoteChange();
-        return IsOrdered ? OrderedCheckpoint.Parse(text, partitions) : null;
+        return IsOrdered ? OrderedCheckpoint.Parse(text, context.Site.Index().Map.Count) : null;
     }
 
     /// <summary>The view of a build without a batch. A shadow ends at the checkpoints of the current build, and those separate
@@ -102,12 +99,13 @@ internal sealed class BuildOrder(IAtomicWriter writer, ProjectionRunnerContext c
     public ValueTask ClaimedAsync(bool isSpread, CancellationToken cancellationToken) =>
         _changed.WaitForAsync(() => isSpread || _isClaimed, cancellationToken);
 
-    /// <summary>With one partition, all orders are the same. A sink that has lost the build gets the earlier choice again.</summary>
+    /// <summary>With one partition, all orders are the same, but only an ordered build can reload states. A sink that has lost the build
+    /// gets the earlier choice again.</summary>
     private async ValueTask AskSinkAsync(HostedPartition site, CancellationToken cancellationToken)
     {
-        var source = site.Source!;
+        var needsMerge = context.Site.Partitions() > 1 || context.Audiences[writer.Projection.Name].States is not null;
         var start = _hasChosen ? _start
-            : source.Count > 1 && Rule.WantsMerge && OrderRule.ObstacleOf(writer, source.IsSpread) is null ? StoredOrder.Start
+            : needsMerge && Rule.WantsMerge && OrderRule.ObstacleOf(writer, context.Site.IsSpread) is null ? StoredOrder.Start
             : null;
         var stored = await writer.ChooseOrderAsync(site.Id, site.Feed.Epoch, start, cancellationToken).ConfigureAwait(false);
         _start = stored is null ? null : StoredOrder.StartOf(stored);

@@ -14,27 +14,20 @@ internal sealed record MergedBatch(List<MergedRun> Runs, DecodedBatch Decoded, O
     /// <summary>Whether the merge returned a transaction in parts.</summary>
     public bool HasSplit => Runs.Any(static run => run.Units.Any(static unit => unit.IsSplit));
 
-    /// <summary>False if it only passes whole commands that the projection does not get, such as the record of an operator's retry. A
-    /// build that has read those by record is still in the order by command.</summary>
-    public bool DependsOnView =>
-        Decoded.Events.Count > 0 || Decoded.Skipped.Count > 0 || Runs.Any(static run => run.HasReleasedParts);
-
-    /// <summary>Everything before the unit that contains an event, and the record of that unit; null if there is no such part.</summary>
-    /// <param name="failed">The event.</param>
-    /// <param name="isUpToRecord">Whether it also passes the records between that unit and the previous one.</param>
-    public (MergedBatch Before, Position Record)? SplitAt(RecordedEvent failed, bool isUpToRecord)
+    /// <summary>Everything before the unit that contains an event; null if there is no such part.</summary>
+    public MergedBatch? Before(RecordedEvent failed)
     {
         foreach (var (index, run) in Runs.Index())
         {
-            foreach (var (number, unit) in run.Units.Index().Where(each => each.Item.Events.Any(e => KeyOf(e) == KeyOf(failed))))
+            foreach (var (number, _) in run.Units.Index().Where(each => each.Item.Events.Any(e => KeyOf(e) == KeyOf(failed))))
             {
-                List<MergedRun> runs = [.. Runs.Take(index), isUpToRecord ? run.Before(number) : run.Take(number)];
-                while (!isUpToRecord && runs is [.., { Units: [] }])
+                List<MergedRun> runs = [.. Runs.Take(index), run.Take(number)];
+                while (runs is [.., { Units: [] }])
                     runs.RemoveAt(runs.Count - 1);
                 var earlier = runs.SelectMany(each => each.Units).SelectMany(each => each.Events).Select(KeyOf).ToHashSet();
                 var decoded = new DecodedBatch(default, default, Decoded.Events.FindAll(each => earlier.Contains(KeyOf(each.Recorded))));
                 decoded.Skipped.AddRange(Decoded.Skipped.Where(each => earlier.Contains(KeyOf(each))));
-                return runs is [.., var last] ? (new MergedBatch(runs, decoded, new(last.After)), unit.Position) : null;
+                return runs is [.., var last] ? new MergedBatch(runs, decoded, new(last.After)) : null;
             }
         }
         return null;

@@ -6,11 +6,11 @@ namespace Daybook.Projections;
 /// is about the whole build, so only the lead partition reports it and stores an operator's acceptance. Thread-safe.</summary>
 /// <param name="rule">What the projection asks for.</param>
 /// <param name="writer">The build.</param>
-/// <param name="source">The journals.</param>
+/// <param name="site">The place of this process.</param>
 /// <param name="record">Stores the acceptance.</param>
 /// <param name="order">Knows the lead partition; null if there is none.</param>
 internal sealed class OrderReport(
-    OrderRule rule, IProjectionWriter writer, OrderedSource source, IncompleteRecord record, BuildOrder? order)
+    OrderRule rule, IProjectionWriter writer, ReadModelSite site, IncompleteRecord record, BuildOrder? order)
 {
     // False until the record was read, so that an accepted build is not reported during its start.
     private volatile bool _isUnaccepted;
@@ -35,14 +35,6 @@ internal sealed class OrderReport(
             _isUnaccepted = true;
     }
 
-    /// <summary>Call it before the build leaves the order. An acceptance for a deleted build with the same number must not count.</summary>
-    public async ValueTask NoteLeavingAsync(CancellationToken cancellationToken)
-    {
-        await record.RevokeOrderAsync(writer.Projection, writer.Build, cancellationToken).ConfigureAwait(false);
-        _isAccepted = false;
-        _isUnaccepted = true;
-    }
-
     /// <inheritdoc cref="IProjections.AcceptOrderAsync"/>
     public async ValueTask AcceptAsync(ProjectionStatus status, CancellationToken cancellationToken)
     {
@@ -56,12 +48,12 @@ internal sealed class OrderReport(
     }
 
     private bool LacksOrder(ProjectionStatus status) =>
-        source.Count > 1 && status.Partition == (order?.Lead?.Partition ?? default)
+        site.Partitions() > 1 && status.Partition == (order?.Lead?.Partition ?? default)
         && !rule.IsMetBy(status.Order, status.HasLeftOrder);
 
     private string? ReasonOf(ProjectionStatus status)
     {
-        if (source.Count == 1)
+        if (site.Partitions() == 1)
             return "With one partition, all orders are the same.";
         if (status.HasLeftOrder)
             return "It left the order when other partitions passed a parked one.";
@@ -70,6 +62,6 @@ internal sealed class OrderReport(
         if (!_hasStarted)
             return null;
         return !rule.WantsMerge ? rule.Reason
-            : OrderRule.ObstacleOf(writer, source.IsSpread) ?? "The build began by partition, as declared then or in an earlier release.";
+            : OrderRule.ObstacleOf(writer, site.IsSpread) ?? "The build began by partition, as declared then or in an earlier release.";
     }
 }

@@ -34,12 +34,10 @@ internal sealed class OrderRule
     /// <summary>The order for a new build.</summary>
     public ProjectionOrder Wanted => IsDefault ? ProjectionOrder.ByCommand : _declared;
 
-    /// <summary>Whether a failing event stops all partitions. Otherwise the others continue, and an ordered build leaves the order.
-    /// </summary>
-    public bool StopsAsAWhole => WantsMerge;
-
     /// <summary>Why it wants that order.</summary>
     public string Reason => HasLookups ? "The projection has lookups." : IsDefault ? "It is the default." : "The projection declares it.";
+
+    private bool IsOfStates => Class.IsAssignableTo(typeof(IComputedProjection));
 
     /// <summary>Null for anything but a projection.</summary>
     public static OrderRule? Of(MemberInfo reader) =>
@@ -58,8 +56,13 @@ internal sealed class OrderRule
     public bool IsMetBy(ProjectionOrder view, bool hasLeft) =>
         WantsMerge ? !hasLeft && (IsDefault || view == Wanted) : view != ProjectionOrder.ByCommand;
 
-    public DaybookException Refusal(string causeAndRemedy) =>
-        new(ErrorCode.InvalidArgument, $"The projection '{Class}' cannot get its events in the order {Wanted}. {causeAndRemedy}");
+    /// <summary>How the application chooses an order.</summary>
+    public string SettingFor(ProjectionOrder order) =>
+        $"{(IsOfStates ? "pass order:" : "set Order =")} {nameof(ProjectionOrder)}.{order}";
+
+    public DaybookException Refusal(string causeAndRemedy) => new(ErrorCode.InvalidArgument,
+        $"{(IsOfStates ? $"AddReadModel<{Class.GenericTypeArguments[0].Name}>" : $"The projection '{Class}'")} cannot get its " +
+        $"events in the order {Wanted}. {causeAndRemedy}");
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     private static bool HasFields(Type? type)

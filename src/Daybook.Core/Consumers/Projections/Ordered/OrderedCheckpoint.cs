@@ -69,9 +69,9 @@ internal sealed class OrderedCheckpoint : IProjectionCheckpoint
         var moves = new List<ProjectionBatch>();
         for (var number = 0; number < _offsets.Length; number++)
         {
-            if (number == OrderedSource.First.Value || next._offsets[number] != _offsets[number])
+            if (number == 0 || next._offsets[number] != _offsets[number])
                 moves.Add(new ProjectionBatch(new PartitionId(number), epoch, _offsets[number], next._offsets[number], []));
         }
-        return new(new ProjectionBatch(OrderedSource.First, epoch, Sum, next.Sum, events) { Skipped = skipped }, moves, Text, next.Text);
+        return new(new ProjectionBatch(default(PartitionId), epoch, Sum, next.Sum, events) { Skipped = skipped }, moves, Text, next.Text);
     }
 }

@@ -1,4 +1,5 @@
 using Daybook.Core.Consumers;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 
 namespace Daybook.Projections;
@@ -6,12 +7,13 @@ namespace Daybook.Projections;
 /// <summary>The start of an ordered runner: it claims the read model, and checks that the journals continue where that ends.</summary>
 /// <param name="setup">What is run.</param>
 /// <param name="lead">The feed of the partition whose owner runs it.</param>
-/// <param name="source">The journals.</param>
-/// <param name="heads">Their ends, which it measures.</param>
-internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, OrderedSource source, OrderedHeads heads)
+/// <param name="index">The partitions.</param>
+/// <param name="reader">Measures the journals.</param>
+internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, ReadIndex index, BuildReader reader)
 {
     private readonly IAtomicWriter _writer = (IAtomicWriter)setup.Writer;
     private readonly Epoch _epoch = setup.ClaimOn(lead);
+    private JournalExtent[] _extents = [];
 
     /// <summary>Whether the owner of partition 0 may have applied records of the lead's owner, before it learned of the lead.</summary>
     private bool HasMoved => setup.Lead is { HasMoved: true };
@@ -22,48 +24,27 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
     public async ValueTask<(OrderedCheckpoint Checkpoint, int[] Skipped)> ClaimAsync(CancellationToken stop)
     {
         var (offsets, skipped) = _writer is IBulkClaims bulk
-            ? await bulk.StartAllAsync(source.Count, _epoch, stop).ConfigureAwait(false)
+            ? await bulk.StartAllAsync(index.Map.Count, _epoch, stop).ConfigureAwait(false)
             : await StartEachAsync(stop).ConfigureAwait(false);
         var checkpoint = Parse(await _writer.ReadPositionAsync(stop).ConfigureAwait(false));
         if (checkpoint.Mark is not null && offsets.All(static offset => offset.Value == 0)) // reset, as for a build by partition
-            checkpoint = OrderedCheckpoint.Empty(source.Count, checkpoint.Text);
-        if ((checkpoint.Position?.Partitions ?? source.Count) != source.Count
-            || !source.Partitions.Select(partition => checkpoint[partition]).SequenceEqual(offsets))
+            checkpoint = OrderedCheckpoint.Empty(index.Map.Count, checkpoint.Text);
+        if ((checkpoint.Position?.Partitions ?? index.Map.Count) != index.Map.Count
+            || !index.Map.All.Select(partition => checkpoint[partition]).SequenceEqual(offsets))
             throw Damaged("does not match its checkpoints", null);
-        await heads.MeasureAsync(stop).ConfigureAwait(false);
-        foreach (var partition in source.Partitions)
+        _extents = await reader.MeasureExtentsAsync(stop).ConfigureAwait(false);
+        foreach (var partition in index.Map.All)
             await RequireRecordsAsync(partition, checkpoint[partition], checkpoint.Mark, stop).ConfigureAwait(false);
         if (HasMoved)
             await lead.Bounds.CheckAsync(_writer, default, stop).ConfigureAwait(false); // takes it off the list of unchecked consumers
         return (checkpoint, skipped);
     }
 
-    /// <summary>Opens the merge at a checkpoint, or at what is kept after it if an operator has accepted the loss.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: records that it needs are gone.</exception>
-    public async ValueTask<TransactionReader> OpenAsync(OrderedCheckpoint checkpoint, MergeRules rules, CancellationToken stop)
-    {
-        if (setup.Completeness is { } completeness)
-            await completeness.LoadAsync(checkpoint.Sum, stop).ConfigureAwait(false);
-        var from = checkpoint.Position is { } stored ? KeptOf(stored) : null;
-        var merge = await source.OpenAsync(from, rules, stop).ConfigureAwait(false);
-        try
-        {
-            if (merge.BeganAfterTruncation || !ReferenceEquals(from, checkpoint.Position))
-                await AllowLossAsync(setup.Completeness, stop).ConfigureAwait(false);
-            return merge;
-        }
-        catch
-        {
-            await merge.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
-
     private async ValueTask<(JournalOffset[] Offsets, int[] Skipped)> StartEachAsync(CancellationToken stop)
     {
-        var offsets = new JournalOffset[source.Count];
-        var skipped = new int[source.Count];
-        foreach (var partition in source.Partitions)
+        var offsets = new JournalOffset[index.Map.Count];
+        var skipped = new int[index.Map.Count];
+        foreach (var partition in index.Map.All)
         {
             offsets[partition.Value] = await _writer.StartAsync(partition, _epoch, stop).ConfigureAwait(false);
             skipped[partition.Value] = await _writer.SkippedAsync(partition, stop).ConfigureAwait(false);
@@ -71,19 +52,12 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
         return (offsets, skipped);
     }
 
-    private static async ValueTask AllowLossAsync(Completeness? completeness, CancellationToken stop)
-    {
-        var truncated = new DaybookException(ErrorCode.Truncated, "A journal was truncated beyond the position of the projection.");
-        await (completeness ?? throw truncated).RequireAcceptedAsync(truncated, stop).ConfigureAwait(false);
-        await completeness.NoteLossAsync(stop).ConfigureAwait(false);
-    }
-
     /// <summary>Moves a position past the records that were truncated; the same object if it needs none of them.</summary>
-    private TransactionPosition KeptOf(TransactionPosition position)
+    public TransactionPosition KeptOf(TransactionPosition position)
     {
-        foreach (var partition in source.Partitions)
+        foreach (var partition in index.Map.All)
         {
-            var start = heads.Measured(partition).Start;
+            var start = _extents[partition.Value].Start;
             while (position.LowestOf(partition) is var lowest && lowest < start)
             {
                 position = position.After([lowest < position.NextOf(partition)
@@ -98,7 +72,7 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
     {
         var end = partition == lead.Partition && !HasMoved
             ? await lead.Bounds.CheckAsync(_writer, checkpoint, stop).ConfigureAwait(false)
-            : await RegrownFromAsync(partition, checkpoint, mark, stop).ConfigureAwait(false) ?? heads.Measured(partition).End;
+            : await RegrownFromAsync(partition, checkpoint, mark, stop).ConfigureAwait(false) ?? _extents[partition.Value].End;
         if (end is not { } head || checkpoint <= head)
             return;
         await setup.DisownAsync(partition, _epoch, head, stop).ConfigureAwait(false);
@@ -110,7 +84,7 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
     /// <returns>Where it ended in between; null if there is no sign of that.</returns>
     private async ValueTask<JournalOffset?> RegrownFromAsync(
         PartitionId partition, JournalOffset checkpoint, OrderMark? mark, CancellationToken stop) =>
-        mark is { Seen.IsStored: true } && source.FeedOf(partition) is { } feed && feed.Bounds.Of(_writer) is var bound
+        mark is { Seen.IsStored: true } && index.Router!.FeedOf(partition) is { } feed && feed.Bounds.Of(_writer) is var bound
             && checkpoint > bound
             && (checkpoint > feed.Head || await feed.NumberAtAsync(checkpoint.Plus(-1), stop).ConfigureAwait(false) > mark.Seen)
             ? bound
@@ -120,7 +94,7 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, Ordere
     {
         try
         {
-            return OrderedCheckpoint.Parse(text, source.Count);
+            return OrderedCheckpoint.Parse(text, index.Map.Count);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
         {

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
@@ -8,7 +9,6 @@ namespace Daybook.Projections;
 /// <summary>Finds out how far the book is committed, as Raft's ReadIndex does. Each process has one. Thread-safe.</summary>
 internal sealed class ReadIndex
 {
-    private readonly PartitionRouter? _router;
     private readonly RemotePartitions? _remote;
     private readonly SharedRequest<Position[]> _rounds;
     private readonly SharedRequest<Position[]> _roundsWithParticipants;
@@ -18,13 +18,18 @@ internal sealed class ReadIndex
     public ReadIndex(IPartitionClient owners, Scheduler scheduler)
     {
         Owners = owners;
-        _router = (owners as RoutedPartitions)?.Router ?? (owners as LocalPartitionClient)?.Router;
+        Router = (owners as RoutedPartitions)?.Router ?? (owners as LocalPartitionClient)?.Router;
         _remote = (owners as RoutedPartitions)?.Remote ?? owners as RemotePartitions;
         _rounds = new((_, token) => RoundAsync(awaitsParticipants: false, token), scheduler);
         _roundsWithParticipants = new((_, token) => RoundAsync(awaitsParticipants: true, token), scheduler);
     }
 
     public IPartitionClient Owners { get; }
+
+    public PartitionMap Map => Owners.Map;
+
+    /// <summary>The partitions of this process; null in a client.</summary>
+    public PartitionRouter? Router { get; }
 
     /// <summary>Whether this process can reach the partitions of others.</summary>
     public bool HasNetwork => _remote is not null;
@@ -57,10 +62,14 @@ internal sealed class ReadIndex
     /// <exception cref="DaybookException">A transient error if a partition has no owner with a valid lease.</exception>
     public ValueTask<Position[]> NextAsync(bool awaitsParticipants, CancellationToken cancellationToken)
     {
-        if (awaitsParticipants && Owners.Map.Count > 1)
+        if (awaitsParticipants && Map.Count > 1)
             return _roundsWithParticipants.AskAsync([], cancellationToken);
         return TryReadOwn() is { } own ? new(own) : _rounds.AskAsync([], cancellationToken);
     }
+
+    /// <summary>The same as the offsets after those records, without waiting for participants.</summary>
+    public async ValueTask<JournalOffset[]> EndsAsync(CancellationToken cancellationToken) =>
+        Array.ConvertAll(await NextAsync(awaitsParticipants: false, cancellationToken).ConfigureAwait(false), last => last.Offset.Plus(1));
 
     /// <summary>The coordinator's journal names the participants, and each of those knows whether it has resolved.</summary>
     public async ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Position outcome, CancellationToken cancellationToken)
@@ -90,13 +99,13 @@ internal sealed class ReadIndex
     /// <returns>Null unless this process has a valid lease for every partition.</returns>
     private Position[]? TryReadOwn()
     {
-        if (_router is null)
+        if (Router is null)
             return null;
-        var last = new Position[_router.Map.Count];
+        var last = new Position[Router.Map.Count];
         for (var number = 0; number < last.Length; number++)
         {
             var partition = new PartitionId(number);
-            if (_router.LeasedHeadOf(partition) is not { } head)
+            if (Router.LeasedHeadOf(partition) is not { } head)
                 return null;
             last[number] = new Position(partition, head.Plus(-1));
         }
@@ -107,19 +116,19 @@ internal sealed class ReadIndex
     private async Task<Position[]> RoundAsync(bool awaitsParticipants, CancellationToken cancellationToken)
     {
         var ends = new Dictionary<PartitionId, JournalOffset>();
-        while (ends.Count < Owners.Map.Count)
+        while (ends.Count < Map.Count)
         {
-            var asked = Owners.Map.All.Where(partition => !ends.ContainsKey(partition)).DistinctBy(GroupOf).ToList();
+            var asked = Map.All.Where(partition => !ends.ContainsKey(partition)).DistinctBy(GroupOf).ToList();
             var responses = await Task.WhenAll(asked.Select(partition => AskAsync(partition, awaitsParticipants, cancellationToken)))
                 .ConfigureAwait(false);
             foreach (var (partition, end) in responses.SelectMany(response => response))
                 ends.TryAdd(partition, end);
         }
-        return [.. Owners.Map.All.Select(partition => new Position(partition, ends[partition].Plus(-1)))];
+        return [.. Map.All.Select(partition => new Position(partition, ends[partition].Plus(-1)))];
     }
 
     /// <summary>Partitions of one group probably have the same owner. Those of this process count as one group.</summary>
-    private int GroupOf(PartitionId partition) => _remote is null || _router?.Owns(partition) == true ? int.MaxValue
+    private int GroupOf(PartitionId partition) => _remote is null || Router?.Owns(partition) == true ? int.MaxValue
         : IsAtNewestLevel ? _remote.Groups.Of(partition)
         : OwnerGroups.Alone(partition);
 

@@ -10,10 +10,8 @@ namespace Daybook.Projections;
 /// <param name="Vacancies">Where they are needed.</param>
 /// <param name="Book">Its records and leases.</param>
 /// <param name="Feeds">Opens the ledgers of a partition.</param>
-/// <param name="Source">What ordered builds read. It must not depend on the owners, which may be out of reach.</param>
 /// <param name="Deleted">The deleted aggregates, which otherwise only an owner reads.</param>
-internal sealed record StandInContext(
-    ProjectionHost Host, Vacancies Vacancies, StoredBook Book, BookFeeds Feeds, OrderedSource Source, Tombstones Deleted);
+internal sealed record StandInContext(ProjectionHost Host, Vacancies Vacancies, StoredBook Book, BookFeeds Feeds, Tombstones Deleted);
 
 /// <summary>
 /// Runs one version of a projection on the partitions whose owners do not. A lease picks one of the processes that have the version. It
@@ -57,7 +55,7 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
         using var held = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Lost);
         var jobs = _host.Jobs.NewScope();
         await using var stopping = jobs.ConfigureAwait(false);
-        foreach (var each in context.Source.Partitions)
+        foreach (var each in context.Feeds.Map.All)
             jobs.Start(Options with { Name = "stand-in-feed", Partition = each }, (job, token) => FillAsync(each, job, token), held.Token);
         await context.Vacancies.WaitAsync(static () => false, held.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
@@ -74,7 +72,7 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
         var ledgers = await context.Feeds.OpenLedgersAsync(partition, stop).ConfigureAwait(false);
         var incomplete = new IncompleteRecord(context.Book.Coordinator, partition);
         if (await StandInFeed.OpenAsync(context.Host, projection.Name, ledgers, sampler, stop).ConfigureAwait(false) is not { } feed
-            || !await context.Host.StandInAsync(projection.Name, feed.Feed, incomplete, context.Source, stop).ConfigureAwait(false))
+            || !await context.Host.StandInAsync(projection.Name, feed.Feed, incomplete, stop).ConfigureAwait(false))
             return NextRun.After(s_retry);
         _host.Logger.StandsIn(projection.Label, partition);
         try

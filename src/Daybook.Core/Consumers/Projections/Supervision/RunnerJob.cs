@@ -2,13 +2,12 @@ using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Jobs;
 using Daybook.Reactions;
-using Daybook.Scheduling;
 
 namespace Daybook.Projections;
 
 /// <summary>
 /// Runs a <see cref="ProjectionRunner"/> as a job. A runner handles the failures of its consumer itself. After any other exception, a new
-/// runner continues from what is stored. So does one after the consumer was paused or resumed, and after <see cref="Restart"/>.
+/// runner continues from what is stored. So does one after the consumer was paused or resumed.
 /// </summary>
 internal sealed class RunnerJob : IAsyncDisposable
 {
@@ -20,7 +19,6 @@ internal sealed class RunnerJob : IAsyncDisposable
     private readonly Func<RunnerSetup, BatchSource> _batchesOf;
     private readonly ConsumerPauses? _pauses; // null if it cannot be paused
     private readonly Random _random;
-    private readonly Signal _restarting;
     private volatile ProjectionRunner _runner;
     private CancellationTokenRegistration _ownership;
     private Job? _job;
@@ -40,7 +38,6 @@ internal sealed class RunnerJob : IAsyncDisposable
         _batchesOf = batchesOf;
         _pauses = site.Feed is PartitionFeed && EventAudience.In(Context, build.Name).CanBePaused ? Context.Book?.Pauses : null;
         _random = Context.NewRandom();
-        _restarting = new Signal(Context.Scheduler);
         Site = site;
         Order = site.ReportOf(build.Build, build.Order);
         _runner = NewRunner();
@@ -104,14 +101,6 @@ internal sealed class RunnerJob : IAsyncDisposable
             _runner.Follow(Build);
     }
 
-    /// <summary>Has a new runner continue from what is stored.</summary>
-    public void Restart()
-    {
-        _isOutdated = true;
-        _runner.Refresh();
-        _restarting.Raise();
-    }
-
     /// <summary>Like <see cref="ProjectionRunner.WaitAsync"/>, but it outlasts restarts of the runner.</summary>
     public async ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken)
     {
@@ -148,12 +137,9 @@ internal sealed class RunnerJob : IAsyncDisposable
             Context.LeaveBehind(_build.Writer.Projection, Site.Id);
     }
 
-    /// <summary>A runner that is about to be replaced must not look as if it had reached the end of a resumed partition. And it cannot
-    /// report a call that never returns, so that comes from the job's status.</summary>
+    /// <summary>A runner cannot report a call that never returns, so that comes from the job's status.</summary>
     private ProjectionStatus Describe(ProjectionStatus status)
     {
-        if (_isOutdated && _lead is not null && status.State == ProjectionState.Running)
-            status = status with { State = ProjectionState.Starting };
         if (status.Partition == Site.Id && _mayRestart && _job?.Status() is { IsStuck: true, State: JobState.Running } job)
             status = AsHung(status, job);
         return _build.Describe(status, Order) with { IsStandIn = Site.IsStandIn };
@@ -218,11 +204,9 @@ internal sealed class RunnerJob : IAsyncDisposable
             return runner.RunAsync(job, new CancellationToken(canceled: true)); // only releases what it holds
         }
         runner.Setup.Stopping = stop;
-        return follower is null ? UntilRestartAsync(stop) : Context.Scheduler.RunUntilAsync(UntilRestartAsync, PauseChangedAsync, stop);
-
-        Task UntilRestartAsync(CancellationToken token) => _lead is null ? runner.RunAsync(job, token)
-            : Context.Scheduler.RunUntilAsync(
-                running => runner.RunAsync(job, running), waiting => _restarting.WaitForAsync(() => _isOutdated, waiting), token);
+        return follower is null
+            ? runner.RunAsync(job, stop)
+            : Context.Scheduler.RunUntilAsync(token => runner.RunAsync(job, token), PauseChangedAsync, stop);
 
         async ValueTask PauseChangedAsync(CancellationToken token)
         {
@@ -249,6 +233,13 @@ internal sealed class RunnerJob : IAsyncDisposable
         }
     }
 
+    private async ValueTask BeforeClaimAsync(CancellationToken stop)
+    {
+        await Context.RecordCode(_build.Name, stop).ConfigureAwait(false);
+        if (_build.Order is { } order)
+            await order.ChooseAsync(Site, _lead, stop).ConfigureAwait(false);
+    }
+
     private ProjectionRunner NewRunner()
     {
         var build = Build;
@@ -259,7 +250,7 @@ internal sealed class RunnerJob : IAsyncDisposable
             Guard = isWatched ? Site.GuardOf(build.Writer, _lead is not null) : null,
             Completeness = isWatched ? Site.CompletenessOf(build.Writer, _lead is not null) : null,
             Order = Order,
-            BeforeClaim = stop => _build.Order?.ChooseAsync(Site, _lead, stop) ?? default,
+            BeforeClaim = BeforeClaimAsync,
             Pause = _pauses?.WhyPaused(_build.Name) is { } reason ? new RunnerPause(reason, Site.Journal) : null,
         }));
     }

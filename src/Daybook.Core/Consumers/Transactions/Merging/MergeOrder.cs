@@ -49,7 +49,7 @@ internal sealed class MergeOrder(MergeLane[] lanes, MergeRules rules)
     /// <summary>Call it after records were taken from a lane.</summary>
     public void NoteMoved(MergeLane lane)
     {
-        if (lane.Head is not null || IsLeftOut(lane))
+        if (lane.Head is not null || rules.IsAtLimit(lane))
             return;
         var allowed = lane.Read >= lane.Extent.End ? lane.Bound.Clears(lane.Read) : null;
         if (allowed is null || allowed < _cleared)
@@ -58,15 +58,11 @@ internal sealed class MergeOrder(MergeLane[] lanes, MergeRules rules)
 
     /// <summary>The bound to request of a journal now; null for none. One round of requests covers all that was read.</summary>
     public SequenceNumber? WantedOf(MergeLane lane) =>
-        Awaited is not null && !lane.HasUnread && (lane.Head is null || lane.HasRoom) && !IsLeftOut(lane)
+        Awaited is not null && !lane.HasUnread && (lane.Head is null || lane.HasRoom) && !rules.IsAtLimit(lane)
         && lane.Bound.NeedsRenewal(lane.Head is null ? null : lane.Greatest, Needed(Pending), _wanted)
             ? _wanted
             : null;
 
-    public bool IsParked(MergeLane lane) => rules.Parked.Count > 0 && rules.Parked.Contains(lane.Partition);
-
     /// <summary>Below level 0.5.0, owners give no bounds.</summary>
     private SequenceNumber Needed(SequenceNumber place) => place.IsStored ? place : rules.IsSequenced ? SequenceNumber.First : default;
-
-    private bool IsLeftOut(MergeLane lane) => rules.IsAtLimit(lane) || IsParked(lane);
 }

@@ -22,7 +22,7 @@ internal sealed class MergeOutput(TransactionPosition from)
     public void Hold(JournalStep step) => _changes.Add(new(PositionChangeKind.Held, step.Position));
 
     public void Release(JournalStep step) =>
-        _changes.Add(new(PositionChangeKind.Released, step.Position, IsAlone: step.Kind == TransactionStep.None));
+        _changes.Add(new(PositionChangeKind.Released, step.Position));
 
     /// <summary>Delivers the records of a command as one unit. Call it after they were passed or released.</summary>
     public void Emit(ReadOnlySpan<JournalStep> parts, bool lacksParts, bool isSplit = false)

@@ -24,9 +24,6 @@ internal sealed record MergeRules
     /// a transaction without the others.</summary>
     public Func<RecordedEvent, bool>? Selects { get; init; }
 
-    /// <summary>The journals that a merge by record neither reads nor waits for.</summary>
-    public IReadOnlyCollection<PartitionId> Parked { get; init; } = [];
-
     /// <summary>Whether a journal was read up to the <see cref="Limit"/>. The others do not wait for it then.</summary>
     public bool IsAtLimit(MergeLane lane) => lane.Read >= Limit?.Of(lane.Partition);
 }

@@ -51,8 +51,8 @@ internal sealed class TransactionMerge
     public bool NeedsCensus { get; private set; }
 
     /// <summary>Whether a lane's next batch should be read.</summary>
-    public bool Wants(MergeLane lane) => lane.HasRoom && !Order.IsParked(lane)
-        && (_isEndless || lane.HasUnread || (lane.Head is null && _isAwaited[lane.Partition.Value]));
+    public bool Wants(MergeLane lane) =>
+        lane.HasRoom && (_isEndless || lane.HasUnread || (lane.Head is null && _isAwaited[lane.Partition.Value]));
 
     public void Add(BranchCensus census)
     {

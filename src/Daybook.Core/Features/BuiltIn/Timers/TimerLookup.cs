@@ -51,8 +51,6 @@ internal sealed class TimerLookup(IPartitionClient partitions, Func<IProjectionS
             return default;
         var partition = partitions.Map.Of(aggregate.Stream);
         var end = await new ReadBarrier(partitions, time).PassAsync(partition, aggregate.Stream.Value, token).ConfigureAwait(false);
-        if (end.Value == 0) // the owner has not responded
-            end = (await partitions.RecordedRangeAsync(partition, token).ConfigureAwait(false)).End;
         await partitions.ProjectedAsync(TimerTable.Name, new Position(partition, end.Plus(-1)), token).ConfigureAwait(false);
 
         var named = await Table.GetAsync(TimerTable.KeyOf(TimerTable.TimerOf(aggregate.Stream, name)), token).ConfigureAwait(false);
