@@ -45,6 +45,19 @@ internal static class BookIdentity
         random.NextBytes(bytes);
         var record = await ReadOrCreateAsync(coordinator, BookKeys.Id, new Guid(bytes).ToString("D"), cancellationToken)
             .ConfigureAwait(false);
+        return Parse(record);
+    }
+
+    /// <summary>Rejects a book that goes on elsewhere, and the unfinished result of a restore or a move. It writes nothing.</summary>
+    /// <inheritdoc cref="EstablishAsync" path="/exception"/>
+    public static async ValueTask ExpectUsableAsync(ICoordinator coordinator, CancellationToken cancellationToken)
+    {
+        if (await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is { } record)
+            Parse(Encoding.ASCII.GetString(record.Value.Span));
+    }
+
+    private static Guid Parse(string record)
+    {
         ExpectHere(record);
         return Guid.TryParseExact(record, "D", out var id)
             ? id

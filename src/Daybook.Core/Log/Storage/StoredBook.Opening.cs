@@ -39,8 +39,8 @@ internal sealed partial record StoredBook
         var layout = new PartitionsRecord(map, (Ledgers as RelocatedLedgers)?.Relocation);
         var book = tiers is null ? this : Through(tiers(Ledgers, Coordinator));
         var unnamed = await book.AuditAsync(tiers is not null, cancellationToken).ConfigureAwait(false);
+        await BookIdentity.ExpectUsableAsync(Coordinator, cancellationToken).ConfigureAwait(false);
         await layout.EstablishAsync(Coordinator, cancellationToken).ConfigureAwait(false);
-        await BookIdentity.ExpectHereAsync(Coordinator, cancellationToken).ConfigureAwait(false);
         var isNew = await HasNoJournalsAsync(cancellationToken).ConfigureAwait(false);
         if (isNew)
             book = await book.EstablishAsync(choice, random, cancellationToken).ConfigureAwait(false);
