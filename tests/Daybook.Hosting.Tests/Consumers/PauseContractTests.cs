@@ -30,7 +30,9 @@ public sealed class PauseContractTests
         await Wait.UntilAsync(() => bed.Book.Projections.Status.All(status => status.State == ProjectionState.Paused), "it was paused");
 
         Assert.Equal(["before"], bed.Seen);
-        Assert.Matches($@"^consumer {name} has been paused since .* \(Ticket 7\)[^\n]*$", await bed.ProblemsAsync(120));
+        await bed.ProblemsAsync(120); // a job of the restart that is still running looks stalled until it ends
+        await Wait.UntilAsync(async () => !(await bed.ProblemsAsync(0)).Contains("job ", StringComparison.Ordinal), "no job is stalled");
+        Assert.Matches($@"^consumer {name} has been paused since .* \(Ticket 7\)[^\n]*$", await bed.ProblemsAsync(0));
         await bed.Book.Admin.ResumeConsumerAsync(name).AsTask().WaitAsync(Wait.Limit);
         await bed.Book.Projections.WaitForAsync(name, await bed.WriteAsync("after")).AsTask().WaitAsync(Wait.Limit);
         Assert.Equal(["before", "old", "new", "after"], bed.Seen);

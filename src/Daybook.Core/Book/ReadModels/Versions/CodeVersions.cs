@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
