@@ -10,7 +10,8 @@ internal static class SqliteCodes
         var entries = new List<CodeEntry>();
         if (!SqliteSchema.Has(session, "daybook_codes"))
             return entries;
-        using var read = new SqliteStatement(session.Handle, "SELECT projection, declared, code, version FROM daybook_codes ORDER BY rowid");
+        using var read = new SqliteStatement(
+            session.Handle, "SELECT projection, declared, code, version FROM daybook_codes ORDER BY rowid");
         while (read.Step())
             entries.Add(new(read.Text(0), (int)read.Int64(1), (uint)read.Int64(2), (int)read.Int64(3)));
         return entries;

@@ -15,7 +15,7 @@ internal sealed class CodeOrigin(params Assembly[] opaque)
 
     public IReadOnlyList<Assembly> Opaque => opaque;
 
-    /// <summary>Selects further assemblies whose updates keep their meaning. If it is set, so do those that are too large to read.</summary>
+    /// <summary>Selects further assemblies whose updates keep their meaning. If set, so do those that are too large to read.</summary>
     public Func<Assembly, bool>? IsTrusted { get; init; }
 
     public static bool IsDaybook(Assembly assembly) => IsDaybook(assembly.GetName());
