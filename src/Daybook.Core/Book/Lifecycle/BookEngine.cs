@@ -19,6 +19,7 @@ internal sealed class BookEngine
     private readonly BookAgreement _agreement;
     private readonly MessageCodec _codec;
     private readonly ProjectionLeads _leads;
+    private readonly StoreOpening _stores;
 
     /// <param name="plan">What the book is started with.</param>
     public BookEngine(BookPlan plan)
@@ -26,9 +27,9 @@ internal sealed class BookEngine
         var (options, scheduler, time) = (plan.Options, plan.Scheduler, plan.Time);
         (Plan, _readiness, _codec) = (plan, new BookReadiness(scheduler), new MessageCodec(plan.Models, BookId));
         Parts.Own(plan.Jobs);
-        var stores = new StoreOpening(plan, RequireConsumersAsync);
+        _stores = new StoreOpening(plan, RequireConsumersAsync);
         Storage = Parts.Own(
-            new Opening<StoredBook>("store of the book", stores.OpenAsync, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
+            new Opening<StoredBook>("store of the book", _stores.OpenAsync, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
         _agreement = new BookAgreement(plan.Extension is { } plugins ? plugins.AgreeAsync : null, Storage);
         Level = new CurrentLevel(Storage, scheduler);
         _leads = new ProjectionLeads(Storage, options.Partitions, plan.IsSpread, scheduler);
@@ -127,11 +128,7 @@ internal sealed class BookEngine
         RequestTimeout = Plan.Options.RequestTimeout,
         KeepsOrder = (projection, token) => Plan.KeptOrders.HasAsync(projection, Storage.TriedAsync, token),
         IsFinalized = () => Level.Value >= BookLevels.V07,
-        Storage = async token =>
-        {
-            await Storage.TriedAsync(token).ConfigureAwait(false);
-            return Storage.Value;
-        },
+        Storage = token => _stores.FindAsync(Storage, token),
         HasRetention = Plan.Features.Services.OfType<IExpiresEvents>().Any(),
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
         WaitAtOwner = (projection, position, token) => Client!.Partitions.ProjectedAsync(projection, position, token),

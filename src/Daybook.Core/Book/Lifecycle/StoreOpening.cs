@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -12,6 +13,24 @@ namespace Daybook;
 /// <param name="requireConsumersAsync">Fails unless the read models are open, and all consumers can run.</param>
 internal sealed partial class StoreOpening(BookPlan plan, Func<CancellationToken, Task> requireConsumersAsync)
 {
+    private readonly Signal _offered = new(plan.Scheduler);
+
+    /// <summary>The book whose migration waits for the checks of the consumers.</summary>
+    private volatile StoredBook? _unmigrated;
+
+    /// <summary>The book for the checks of the consumers; null if the first attempt to open it has failed. A migration waits for those
+    /// checks, so they get its book before the attempt has ended.</summary>
+    public async ValueTask<StoredBook?> FindAsync(Opening<StoredBook> opening, CancellationToken cancellationToken)
+    {
+        if (opening.Value is { } opened)
+            return opened;
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var offered = _offered.WaitForAsync(() => _unmigrated is not null, waiting.Token).AsTask();
+        await Task.WhenAny(offered, opening.TriedAsync(cancellationToken).AsTask()).Unwrap().ConfigureAwait(false);
+        waiting.Cancel();
+        return opening.Value ?? _unmigrated;
+    }
+
     /// <summary>One attempt. If it fails, nothing stays open.</summary>
     public async ValueTask<StoredBook> OpenAsync(CancellationToken cancellationToken)
     {
@@ -63,7 +82,16 @@ internal sealed partial class StoreOpening(BookPlan plan, Func<CancellationToken
             return await admission.CheckProcessAsync(cancellationToken).ConfigureAwait(false);
         await BookMigration.RequireStoppedAsync(storage, cancellationToken).ConfigureAwait(false);
         var accepted = await admission.CheckProcessAsync(cancellationToken).ConfigureAwait(false);
-        await requireConsumersAsync(cancellationToken).ConfigureAwait(false);
+        _unmigrated = storage;
+        _offered.Raise();
+        try
+        {
+            await requireConsumersAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _unmigrated = null;
+        }
         if (plan.Extension is { } plugins)
             await plugins.CheckAgreedAsync(storage, cancellationToken).ConfigureAwait(false);
         return accepted;

@@ -29,7 +29,7 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
     /// <summary>Returns whether no earlier release can open the book any more.</summary>
     public Func<bool> IsFinalized { get; init; } = static () => true;
 
-    /// <summary>Waits for the first attempt to open the book's store. Returns null if that has failed, and in a client.</summary>
+    /// <summary>Waits until the book's store can be read. Returns null if the first attempt has failed, and in a client.</summary>
     public Func<CancellationToken, ValueTask<StoredBook?>> Storage { get; init; } = static _ => default;
 
     /// <summary>Whether the program has a retention policy.</summary>
