@@ -21,7 +21,7 @@ public sealed class PinnedCostTests
         ["indexed-command"] = new(Bytes: 1419, Turns: 21, Messages: 0, Entries: 22),
         ["transfer"] = new(Bytes: 1947, Turns: 164, Messages: 3054, Entries: 136),
         ["new-order"] = new(Bytes: 25627, Turns: 7499, Messages: 8578, Entries: 2600),
-        ["waiting-http-transfer"] = new(Bytes: 16099, Turns: 1832, Messages: 4554, Entries: 1229),
+        ["waiting-http-transfer"] = new(Bytes: 16073, Turns: 1815, Messages: 4585, Entries: 1236),
     };
 
     public static TheoryData<string> Workloads => [.. s_pinned.Keys];
