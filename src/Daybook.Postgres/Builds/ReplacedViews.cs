@@ -44,6 +44,7 @@ internal static class ReplacedViews
             $"select from {schema}.runs r where r.projection = '{name}' and r.version = {version} and {StoredVersions.IsRecent(schema)}");
         await BuildViews.ReplaceAsync(
             connection, BuildKey.Qualified(schema, build.LiveView),
-            $"{table} where (select case when exists ({isRun}) then true else {schema}.replaced('{name}') end)", token).ConfigureAwait(false);
+            $"{table} where (select case when exists ({isRun}) then true else {schema}.replaced('{name}') end)",
+            token).ConfigureAwait(false);
     }
 }

@@ -51,7 +51,8 @@ internal sealed class SteppedSink(MemoryProjections memory) : IProjectionSink
 
         public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken) => inner.ReadPositionAsync(cancellationToken);
 
-        public ValueTask<string?> ChooseOrderAsync(PartitionId partition, Epoch epoch, string? start, CancellationToken cancellationToken) =>
+        public ValueTask<string?> ChooseOrderAsync(
+            PartitionId partition, Epoch epoch, string? start, CancellationToken cancellationToken) =>
             inner.ChooseOrderAsync(partition, epoch, start, cancellationToken);
     }
 }
