@@ -40,7 +40,7 @@ public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper ou
             await first.SignAsync(0, FirstDeals, projection);
         _balanced = [(first, 1)];
         using var stop = new CancellationTokenSource();
-        _clients = [WriteAsync(stop.Token), ReadAsync(deployment, stop.Token)];
+        _clients = [WriteAsync(stop.Token), ReadAsync(deployment, topology, stop.Token)];
         try
         {
             await AddAsync(deployment, topology, 1);
@@ -55,6 +55,11 @@ public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper ou
         {
             await stop.CancelAsync();
             await Task.WhenAll(_clients).WaitAsync(3 * Wait.Limit);
+        }
+        if (topology == Topology.Standbys) // only the owner answers current queries
+        {
+            await deployment.StopAsync(_balanced[0].Instance);
+            await _balanced[^1].Instance.BecomesAsync("ready", HealthStatus.Healthy);
         }
         await ExpectEachEventOnceAsync(deployment);
     }
@@ -113,14 +118,14 @@ public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper ou
     }
 
     /// <summary>No read may fail, and no list may be shorter than the one before, whichever process and version it came from.</summary>
-    private async Task ReadAsync(Deployment deployment, CancellationToken stop)
+    private async Task ReadAsync(Deployment deployment, Topology topology, CancellationToken stop)
     {
         for (var rest = new ClientRest(); !stop.IsCancellationRequested; _reads++)
         {
             await rest.AfterRequestAsync();
             var all = _balanced;
             var (instance, version) = all[_reads % all.Length];
-            var counts = await CountAsync(deployment, instance, version);
+            var counts = await (topology == Topology.Standbys ? CountStaleAsync(instance) : CountAsync(deployment, instance, version));
             for (var list = 0; list < counts.Length; list++)
             {
                 Assert.True(counts[list] >= _seen[list], $"List {list} of version {version} went from {_seen[list]} to {counts[list]}.");
@@ -136,6 +141,13 @@ public sealed class RollingDeployTests(DeployServer server, ITestOutputHelper ou
         await instance.Projections.EnsureCaughtUpAsync("rows");
         return [lines, whole, await deployment.QueryAsync($"select count(*) from daybook.rows_{version}")];
     }
+
+    /// <summary>A standby cannot ask the owner, so it serves only stale reads.</summary>
+    private static async Task<long[]> CountStaleAsync(Instance instance) =>
+    [
+        await instance.Lines.Query().AllowStale().CountAsync(),
+        await instance.Get<IReadModel<WholeLine>>().Query().AllowStale().CountAsync(),
+    ];
 
     private async Task ExpectEachEventOnceAsync(Deployment deployment)
     {
