@@ -156,7 +156,8 @@ internal sealed class BuildReader(RunnerSetup setup, ReadIndex index, BuildLimit
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await _context.Scheduler.YieldAsync().ConfigureAwait(false);
         var batch = new MergedBatch([], new(default, default, []), Position);
-        (_room, _bytes) = (_documents.Fitting(MostRecords()), 0);
+        _room = _documents.Fitting(MostRecords());
+        _bytes = 0;
         batch = await AddAsync(batch, (await merge.ReadAsync(_room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
         if (_context.Rounds is { Load.IsBusy: true } && _context.Site.IsSpread && !setup.Build.IsStandIn && !IsFarBehind)
             await RefreshAsync(end).ConfigureAwait(false);
@@ -222,7 +223,8 @@ internal sealed class BuildReader(RunnerSetup setup, ReadIndex index, BuildLimit
     /// <summary>Decodes a run while the merge reads on. A large event takes the room of one for each kilobyte.</summary>
     private async ValueTask<MergedBatch> AddAsync(MergedBatch batch, MergedRun run, CancellationToken end)
     {
-        var (events, bytes) = (new List<RecordedEvent>(2 * run.Units.Count), 0L);
+        var events = new List<RecordedEvent>(2 * run.Units.Count);
+        var bytes = 0L;
         foreach (var unit in run.Units)
         {
             _bytes += EventWeight.Of(unit.WithCopies ?? unit.Events);
