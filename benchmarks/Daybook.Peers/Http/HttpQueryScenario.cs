@@ -1,34 +1,26 @@
-using System.Diagnostics;
 using System.Net.Http.Json;
-using Daybook.AspNetCore;
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Measuring;
 using Daybook.Benchmarks.Scenarios;
 
 namespace Daybook.Peers.Http;
 
-/// <summary>Transfers mixed with queries over HTTP. Each client has accounts of its own, and each query must show that client's last
-/// transfer. The systems take turns, and the median round of each counts.</summary>
+/// <summary>The load of <c>http-transfer</c>, mixed with queries. Each query must show its client's last transfer. The systems take turns,
+/// and the median round of each counts.</summary>
 internal sealed class HttpQueryScenario : IScenario
 {
-    private const int WarmUpSeconds = 10;
-
     private static readonly string[] s_systems = [HttpSystem.WithModel, HttpSystem.Waited, HttpSystem.Marten];
-    private static readonly (int Clients, int TransfersPerQuery)[] s_loads = [(64, 9), (1, 1), (16, 1)];
+    private static readonly (int Clients, int TransfersPerQuery)[] s_mixes = [(64, 9), (16, 1), (1, 1)];
 
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
-        var systems = Array.ConvertAll(s_systems, name => new QueriedSystem(name, arguments));
+        var systems = Array.ConvertAll(s_systems, name => new QueriedSystem(name, Directory.CreateDirectory($"{folder}/{name}").FullName));
         try
         {
             foreach (var system in systems)
-            {
-                await system.StartAsync(Path.Combine(folder, system.Name));
-                await system.RunAsync(s_loads[0], WarmUpSeconds);
-                await system.RunAsync(s_loads[2], WarmUpSeconds);
-            }
-            foreach (var load in s_loads)
-                await CompareAsync(systems, load, arguments);
+                await system.StartAsync(arguments);
+            foreach (var (clients, transfersPerQuery) in s_mixes)
+                await CompareAsync(systems, arguments with { InFlight = clients }, transfersPerQuery);
         }
         finally
         {
@@ -36,84 +28,59 @@ internal sealed class HttpQueryScenario : IScenario
         }
     }
 
-    private static async Task CompareAsync(QueriedSystem[] systems, (int Clients, int TransfersPerQuery) load, BenchmarkArguments arguments)
+    private static async Task CompareAsync(QueriedSystem[] systems, BenchmarkArguments load, int transfersPerQuery)
     {
-        var rates = systems.ToDictionary(system => system.Name, _ => new List<double>());
-        for (var turn = 0; turn < arguments.Rounds * systems.Length; turn++)
-            rates[systems[turn % systems.Length].Name].Add(await systems[turn % systems.Length].RunAsync(load, arguments.Seconds));
+        foreach (var system in systems)
+            await HttpRound.WarmUpAsync(load, warming => system.RoundAsync(warming, transfersPerQuery));
+        var rounds = systems.ToDictionary(system => system.Name, _ => new List<HttpRound>());
+        foreach (var system in Enumerable.Repeat(systems, load.Rounds).SelectMany(turn => turn))
+            rounds[system.Name].Add(await system.RoundAsync(load, transfersPerQuery));
         foreach (var name in s_systems)
         {
-            new Report(arguments.Scenario, arguments.Json).Add("system", name).Add("in_flight", load.Clients)
-                .Add("transfers_per_query", load.TransfersPerQuery).Add("ops_per_s", MedianOf(name)).AddRange(rates[name])
-                .Add("of_marten", MedianOf(name) / MedianOf(HttpSystem.Marten))
-                .Add("of_waited", MedianOf(name) / MedianOf(HttpSystem.Waited)).Print();
+            var round = MedianOf(name);
+            new Report(load.Scenario, load.Json).Add("system", name).Add("in_flight", load.InFlight!.Value)
+                .Add("transfers_per_query", transfersPerQuery).Add("jit_share", round.JitShare)
+                .Add("ops_per_s", round.PerSecond).AddRange(rounds[name].Select(each => each.PerSecond))
+                .Add("p50_us", round.Load.P50).Add("p99_us", round.Load.P99)
+                .Add("cpu_us_per_op", round.CpuPerRequest).Add("database_cpu_us_per_op", round.DatabaseCpuPerRequest)
+                .Add("commits_per_op", round.CommitsPerRequest)
+                .Add("of_marten", round.PerSecond / MedianOf(HttpSystem.Marten).PerSecond)
+                .Add("of_waited", round.PerSecond / MedianOf(HttpSystem.Waited).PerSecond).Print();
         }
 
-        double MedianOf(string name) => rates[name].Order().ElementAt(rates[name].Count / 2);
+        HttpRound MedianOf(string name) => rounds[name].OrderBy(round => round.PerSecond).ElementAt(rounds[name].Count / 2);
     }
 
-    /// <summary>A server, and the amounts that its accounts must have.</summary>
-    private sealed class QueriedSystem(string name, BenchmarkArguments arguments) : IAsyncDisposable
+    private sealed class QueriedSystem(string name, string folder) : IAsyncDisposable
     {
         private readonly RunningServer _server = new();
-        private readonly HttpClient _http = new();
-        private readonly string[] _accounts = [.. BenchmarkBook.AccountNames(arguments.Accounts, arguments.Groups)];
-        private readonly long[] _amounts = new long[arguments.Accounts];
 
         public string Name => name;
 
-        public async Task StartAsync(string folder)
-        {
-            await _server.StartAsync(name, arguments, folder);
-            _http.BaseAddress = new Uri(_server.Url);
-            Array.Fill(_amounts, await AmountOfAsync(0));
-        }
+        public Task StartAsync(BenchmarkArguments arguments) => _server.StartAsync(name, arguments, Path.Combine(folder, "book"));
 
-        /// <returns>The requests a second.</returns>
-        public async Task<double> RunAsync((int Clients, int TransfersPerQuery) load, double seconds)
+        public async Task<HttpRound> RoundAsync(BenchmarkArguments load, int transfersPerQuery)
         {
-            var watch = Stopwatch.StartNew();
-            var requests = await Task.WhenAll(Enumerable.Range(0, load.Clients).Select(async client =>
-            {
-                var sent = 0;
-                for (; watch.Elapsed.TotalSeconds < seconds; sent += load.TransfersPerQuery + 1)
-                    await TransferAndQueryAsync(client, load.Clients, load.TransfersPerQuery);
-                return sent;
-            }));
-            var rate = requests.Sum() / watch.Elapsed.TotalSeconds;
+            var amounts = await ReadAmountsAsync(load);
+            var before = await _server.ReadAsync();
+            var result = await Wrk.QueryAsync(_server.Url, load, folder, transfersPerQuery, amounts);
+            var round = new HttpRound(before, result, await _server.ReadAsync());
             await _server.IdleAsync();
-            return rate;
+            return round;
         }
 
-        public ValueTask DisposeAsync()
+        public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+        /// <summary>A round ends with transfers in flight, so the next one cannot continue from the amounts that its clients knew.
+        /// </summary>
+        private async Task<long[]> ReadAmountsAsync(BenchmarkArguments load)
         {
-            _http.Dispose();
-            return _server.DisposeAsync();
+            using var http = new HttpClient { BaseAddress = new Uri(_server.Url) };
+            string[] accounts = [.. BenchmarkBook.AccountNames(load.Accounts, load.Groups)];
+            var amounts = new long[accounts.Length];
+            await Parallel.ForAsync(0, accounts.Length, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (i, token) =>
+                amounts[i] = await http.GetFromJsonAsync<long>($"{TransferServer.ListRoute}/{accounts[i]}", token));
+            return amounts;
         }
-
-        private async Task TransferAndQueryAsync(int client, int clients, int transfers)
-        {
-            var own = _accounts.Length / clients;
-            var to = 0;
-            for (var i = 0; i < transfers; i++)
-            {
-                var pick = Random.Shared.Next(own);
-                var from = (client * own) + pick;
-                to = (client * own) + ((pick + Random.Shared.Next(1, own)) % own);
-                using var request = new HttpRequestMessage(HttpMethod.Post, TransferServer.Route)
-                {
-                    Content = JsonContent.Create(new { From = _accounts[from], To = _accounts[to], Amount = 1 }),
-                    Headers = { { CommandHeaders.IdempotencyKey, Guid.NewGuid().ToString() } },
-                };
-                using var response = await _http.SendAsync(request);
-                response.EnsureSuccessStatusCode();
-                _amounts[from]--;
-                _amounts[to]++;
-            }
-            if (await AmountOfAsync(to) is var shown && shown != _amounts[to])
-                throw new InvalidOperationException($"{name} shows {shown} for {_accounts[to]}, which has {_amounts[to]}.");
-        }
-
-        private Task<long> AmountOfAsync(int account) => _http.GetFromJsonAsync<long>($"{TransferServer.ListRoute}/{_accounts[account]}");
     }
 }

@@ -36,14 +36,12 @@ internal sealed class HttpTransferScenario : IScenario
     {
         var round = system.Median;
         var (before, load, after) = round;
-        var (server, database) = (after.Cpu - before.Cpu, after.DatabaseCpu - before.DatabaseCpu);
         new Report(arguments.Scenario, arguments.Json).Add("system", system.Name).Add("in_flight", arguments.InFlight!.Value)
             .Add("accounts", arguments.Accounts).AddSkew(arguments).Add("partitions", arguments.Partitions)
             .Add("delay_ms", arguments.Delay.TotalMilliseconds).Add("warm_up_s", system.WarmUp).Add("jit_share", round.JitShare)
             .Add("ops_per_s", round.PerSecond).AddRange(system.Rates)
             .Add("p50_us", load.P50).Add("p99_us", load.P99)
-            .Add("cpu_us_per_op", (server + database).TotalMicroseconds / load.Requests)
-            .Add("database_cpu_us_per_op", database.TotalMicroseconds / load.Requests)
+            .Add("cpu_us_per_op", round.CpuPerRequest).Add("database_cpu_us_per_op", round.DatabaseCpuPerRequest)
             .Add("commits_per_op", round.CommitsPerRequest)
             .Add("allocated_bytes_per_op", (after.Own.AllocatedBytes - before.Own.AllocatedBytes) / load.Requests)
             .Add("lag_p99_ms", after.Own.LagP99 / 1000 ?? double.NaN)

@@ -5,12 +5,6 @@ namespace Daybook.Peers.Http;
 /// <summary>One system of <c>http-transfer</c>: its server, and the rounds that were measured on it.</summary>
 internal sealed class LoadedSystem(string name, BenchmarkArguments arguments, string folder) : IAsyncDisposable
 {
-    private const int WarmUpSeconds = 4;
-    private const int MostWarmUps = 30;
-
-    /// <summary>The share of a warm-up that a warm server spends compiling.</summary>
-    private const double WarmJitShare = 0.02;
-
     private readonly RunningServer _server = new();
     private readonly BenchmarkArguments _oneClient = arguments with { InFlight = 1 };
     private readonly List<HttpRound> _rounds = [];
@@ -32,9 +26,9 @@ internal sealed class LoadedSystem(string name, BenchmarkArguments arguments, st
     public async Task StartAsync()
     {
         await _server.StartAsync(name, arguments, Path.Combine(folder, "book"));
-        await WarmUpAsync(arguments);
+        WarmUp += await HttpRound.WarmUpAsync(arguments, RoundAsync);
         if (HttpSystem.HasLists(name))
-            await WarmUpAsync(_oneClient);
+            WarmUp += await HttpRound.WarmUpAsync(_oneClient, RoundAsync);
     }
 
     public async Task MeasureAsync()
@@ -51,27 +45,6 @@ internal sealed class LoadedSystem(string name, BenchmarkArguments arguments, st
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
-    /// <summary>The JIT compiler shares the cores with the load, so the time that it needs depends on the machine.</summary>
-    private async Task WarmUpAsync(BenchmarkArguments load)
-    {
-        for (var i = 0; i < MostWarmUps; i++)
-        {
-            WarmUp += WarmUpSeconds;
-            if ((await RoundAsync(load with { Seconds = WarmUpSeconds })).JitShare < WarmJitShare)
-                return;
-        }
-    }
-
     private async Task<HttpRound> RoundAsync(BenchmarkArguments load) => new(
-        await _server.ReadAsync(roundBegins: true), await Wrk.RunAsync(_server.Url, load, load.Seconds, folder), await _server.ReadAsync());
-}
-
-/// <summary>One run of wrk, with the server's counters around it.</summary>
-internal sealed record HttpRound(ServerReading Before, WrkResult Load, ServerReading After)
-{
-    public double PerSecond => Load.Requests / Load.Seconds;
-
-    public double CommitsPerRequest => (After.Commits - Before.Commits) / Load.Requests;
-
-    public double JitShare => (After.Own.JitTime - Before.Own.JitTime).TotalSeconds / Load.Seconds;
+        await _server.ReadAsync(roundBegins: true), await Wrk.TransferAsync(_server.Url, load, folder), await _server.ReadAsync());
 }

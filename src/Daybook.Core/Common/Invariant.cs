@@ -5,6 +5,12 @@ namespace Daybook.Core.Common;
 /// <summary>Checks statements of docs/internals/invariants.md in production, and so in every simulation.</summary>
 internal static class Invariant
 {
+    [ThreadStatic]
+    private static string? t_violation;
+
+    /// <summary>The first violation on this thread. The engine recovers from one, so a simulation must look here to notice it.</summary>
+    public static string? ViolationOnThisThread => t_violation;
+
     /// <summary>In a turn of a partition, a violation ends the ownership, and the next owner starts from the journal.</summary>
     /// <exception cref="InvalidOperationException">It does not hold.</exception>
     public static void Holds([DoesNotReturnIf(false)] bool condition, string statement)
@@ -14,5 +20,10 @@ internal static class Invariant
     }
 
     [DoesNotReturn]
-    private static void Violate(string statement) => throw new InvalidOperationException($"An invariant is violated: {statement}.");
+    private static void Violate(string statement)
+    {
+        var message = $"An invariant is violated: {statement}.";
+        t_violation ??= message;
+        throw new InvalidOperationException(message);
+    }
 }

@@ -132,7 +132,11 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
             fill(command);
             var isChecked = _check.TryAdd(command, needed);
             if (await ExecuteAsync(command, guard).ConfigureAwait(false) is not { } reader)
+            {
+                if (isChecked)
+                    continue; // the projection has written, so the server has lost its table
                 yield break;
+            }
             try
             {
                 var hasRow = await NextAsync(reader, guard).ConfigureAwait(false);

@@ -15,6 +15,9 @@ internal sealed class SimulatedDevice(SimulatedLedgers store)
 
     public bool HasPendingOf(Scheduler process) => _pending.Exists(append => append.Process == process);
 
+    /// <summary>The id that the last append to a ledger has, or will have once it is durable.</summary>
+    public EntryId LastAcceptedOf(SimulatedLedger ledger) => new(ledger.Last.Value + _pending.Count(append => append.Ledger == ledger));
+
     public Task<EntryId> Append(SimulatedLedger ledger, byte[] entry, Scheduler process)
     {
         var append = new PendingAppend(ledger, entry, process);

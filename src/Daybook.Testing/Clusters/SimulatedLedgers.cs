@@ -71,7 +71,7 @@ internal sealed class SimulatedLedgers(SimulatedScheduler scheduler, Random rand
         if (ledger.IsClosed || ledger.HasFailed)
             return Task.FromException<EntryId>(ledger.IsFenced ? LedgerErrors.Fenced(ledger.Id) : LedgerErrors.Closed(ledger.Id));
         var appended = ledger.Device.Append(ledger, entry.ToArray(), process);
-        return SkipsFlush(entry) ? Task.FromResult(new EntryId(0)) : appended;
+        return SkipsFlush(entry) ? Task.FromResult(ledger.Device.LastAcceptedOf(ledger)) : appended;
     }
 
     /// <summary>A process, or the connection of one, is gone: the end of what it had appended is lost.</summary>

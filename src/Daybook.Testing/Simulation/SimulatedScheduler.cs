@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Daybook.Core.Common;
 using Daybook.Scheduling;
 
 #pragma warning disable RS0030 // the thread that everything else runs on
@@ -64,7 +65,8 @@ public sealed class SimulatedScheduler : Scheduler
     /// <summary>
     /// Runs an async function on the simulation's single thread, and blocks until it completes. Unfinished background work is discarded.
     /// </summary>
-    /// <exception cref="SimulationException">The program left the simulation's thread, or is deadlocked.</exception>
+    /// <exception cref="SimulationException">The program left the simulation's thread or is deadlocked, or the engine violated an
+    /// invariant.</exception>
     public void Run(Func<Task> program)
     {
         ArgumentNullException.ThrowIfNull(program);
@@ -109,14 +111,21 @@ public sealed class SimulatedScheduler : Scheduler
         var running = program();
         while (!running.IsCompleted)
         {
-            _thread.ThrowIfLeft();
+            ThrowIfFailed();
             _time.Advance(WorkTime);
             if (_ready.Count == 0 && !_time.AdvanceToNextTimer())
                 throw _thread.Stuck();
             RunNext();
         }
-        _thread.ThrowIfLeft();
+        ThrowIfFailed();
         running.GetAwaiter().GetResult();
+    }
+
+    private void ThrowIfFailed()
+    {
+        _thread.ThrowIfLeft();
+        if (Invariant.ViolationOnThisThread is { } violation)
+            throw new SimulationException(violation);
     }
 
     private void RunNext()

@@ -97,6 +97,21 @@ public sealed class CurrentQueryTests : IAsyncLifetime
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task First_query_does_not_take_a_lost_table_for_an_empty_one()
+    {
+        var book = await OpenAsync(builder => builder.AddProjection<OrdinaryJarLevels, JarLevel>());
+        await book.PourAsync(1, 2, 5);
+        await book.Projections.EnsureCaughtUpAsync(JarLevels.Name);
+
+        await _server.QueryAsync("drop view daybook.projection_jars_v1_live; update daybook.checkpoints set next_offset = 0; " +
+            "delete from daybook.projection_jars_v1; update daybook.positions set position = 'o'");
+
+        JarLevel? shown = null;
+        var error = await Record.ExceptionAsync(async () => shown = await book.ReadModel<JarLevel>().GetAsync("jar/j2"));
+        Assert.True(error is DaybookException || shown == new JarLevel(5, 1), $"It showed '{shown}'. {error}");
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Query_takes_one_statement_and_no_write_after_commands_that_the_projection_ignores()
     {
         const int Queries = 20;

@@ -1,6 +1,7 @@
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Projections;
 
 namespace Daybook.Testing.Tests.Lives;
 
@@ -36,7 +37,7 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         {
             Script = [.. Enumerable.Repeat(Operation.Work, 6), Operation.Repartition],
         },
-        ["an incomplete read model looks healthy"] = new(Operation.Expire, "read model", life => Erase(life, BookKeys.Incomplete, "")),
+        ["an incomplete read model looks healthy"] = new(Operation.Expire, "read model", ForgeAcceptance),
         ["a new member makes snapshots unreadable"] = Erasing(Operation.Deploy, "read", BookKeys.Shapes, ""),
         ["truncation without handlers destroys states"] = Erasing(Operation.TruncateWithoutHandlers, "read", BookKeys.Shapes, ""),
         ["a skipped range held a match"] = During(Operation.Restart, FilterAudit.Subject, ForgetTransactionsInSummaries) with
@@ -153,6 +154,14 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         var records = life.Deployment.Site.Records;
         if (Done(records.ReadAsync(BookKeys.Pauses)) is { } record)
             records.DeleteAsync(record.Key, record.Version).AsTask().GetAwaiter().GetResult();
+    }
+
+    /// <summary>A build passes over deleted events only with an operator's consent.</summary>
+    private static void ForgeAcceptance(Life life)
+    {
+        var site = life.Deployment.Site;
+        foreach (var partition in site.Layout.Map.All)
+            Done(new IncompleteRecord(site.Records, partition).AcceptAsync(new ProjectionId("totals", 1), default));
     }
 
     private static void ForgetRepeatsUntil(Life life)

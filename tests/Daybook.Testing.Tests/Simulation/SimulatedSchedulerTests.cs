@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Scheduling;
 using Daybook.Testing.Simulation;
 
@@ -24,6 +25,18 @@ public sealed class SimulatedSchedulerTests
         scheduler.Run(() => CrowdAsync(scheduler, _ => threads.Add(Environment.CurrentManagedThreadId)));
 
         Assert.Single(threads);
+    }
+
+    [Fact]
+    public void Violated_invariant_fails_the_run_even_if_the_engine_recovers()
+    {
+        var failure = Assert.Throws<SimulationException>(() => new SimulatedScheduler(1).Run(() =>
+        {
+            Assert.Throws<InvalidOperationException>(() => Invariant.Holds(false, "offsets are dense"));
+            return Task.CompletedTask;
+        }));
+
+        Assert.Contains("offsets are dense", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

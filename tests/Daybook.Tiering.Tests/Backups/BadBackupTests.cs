@@ -101,7 +101,8 @@ public sealed class BadBackupTests : IDisposable
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await _books.Book("restored").RestoreAsync(_under));
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
         Assert.Contains("interrupted restore", refused.Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<DaybookException>(async () => await _books.Book("restored").OpenAsync());
+        var unopened = await Assert.ThrowsAsync<DaybookException>(async () => await _books.Book("restored").OpenAsync());
+        Assert.Contains("holds a restore that has not ended", unopened.Message, StringComparison.Ordinal);
     }
 
     [Fact]

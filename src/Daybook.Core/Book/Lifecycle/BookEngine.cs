@@ -126,7 +126,8 @@ internal sealed class BookEngine
         Readers = isStandIn => isStandIn ? StandInReaders() : OrderedReaders(),
         Book = () => Storage.Value?.Id,
         RequestTimeout = Plan.Options.RequestTimeout,
-        KeepsOrder = (projection, token) => Plan.KeptOrders.HasAsync(projection, Storage.TriedAsync, token),
+        KeepsOrder = async (projection, token) =>
+            await _stores.FindAsync(Storage, token).ConfigureAwait(false) is null || Plan.KeptOrders.Has(projection),
         IsFinalized = () => Level.Value >= BookLevels.V07,
         Storage = token => _stores.FindAsync(Storage, token),
         HasRetention = Plan.Features.Services.OfType<IExpiresEvents>().Any(),

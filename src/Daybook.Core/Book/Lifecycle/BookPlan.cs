@@ -68,7 +68,7 @@ internal sealed record BookPlan
     public bool ClaimsIds => Map.Count > 1 && IsSpread && Seams.ClaimsIds;
 
     /// <summary>Is filled by the admission, and read by the check of the read models.</summary>
-    public KeptOrders KeptOrders => LazyInitializer.EnsureInitialized(ref field, () => new(Scheduler));
+    public KeptOrders KeptOrders { get; } = new();
 
     /// <summary>The sizes that partitions keep to at this moment.</summary>
     public PartitionLimits Limits => PartitionMemory.Now.Limits;

@@ -18,7 +18,7 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
     /// days.</summary>
     public const long EpochGap = 1_000_000;
 
-    public const string RestoreMarker = "a restore that has not ended, of book ";
+    public const string RestoreMarker = $"a restore{BookIdentity.UnfinishedInfix}of book ";
 
     private readonly ICoordinator _coordinator = stores.Coordinator;
     private readonly ConcurrentDictionary<PartitionId, (long? Version, byte[]? Bytes)> _manifests = new();
@@ -26,8 +26,8 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
 
     private string MarkerPrefix => kind switch
     {
-        CopyKind.Promotion => "a promotion that has not ended, of ",
-        CopyKind.Repartition => "a re-partitioning that has not ended, into ",
+        CopyKind.Promotion => $"a promotion{BookIdentity.UnfinishedInfix}of ",
+        CopyKind.Repartition => $"a re-partitioning{BookIdentity.UnfinishedInfix}into ",
         _ => RestoreMarker,
     };
 

@@ -12,6 +12,9 @@ internal static class BookIdentity
     /// <summary>Stands in the place of the id of a book that goes on elsewhere.</summary>
     internal const string Promoted = "promoted";
 
+    /// <summary>Part of the marker that a copy has in place of its id until it is complete.</summary>
+    internal const string UnfinishedInfix = " that has not ended, ";
+
     private const string DeletedInfix = "; deleted ";
 
     /// <summary>The same, with the id that it has there.</summary>
@@ -59,6 +62,10 @@ internal static class BookIdentity
     private static Guid Parse(string record)
     {
         ExpectHere(record);
+        if (record.Split(UnfinishedInfix) is [var copy, _])
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"This location holds {copy}{UnfinishedInfix}so it is not a book yet. Wait if that command is still running. Otherwise " +
+                "run it again, and give it an empty location if it refuses this one.");
         return Guid.TryParseExact(record, "D", out var id)
             ? id
             : throw new DaybookException(ErrorCode.Corrupted,
