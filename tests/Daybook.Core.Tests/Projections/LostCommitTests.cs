@@ -158,7 +158,7 @@ public sealed class LostCommitTests
     public void Batch_during_the_call_confirms_a_position_until_a_failure_or_a_recheck(bool fails)
     {
         var writer = new LosingSink().Writer(new PotSums());
-        var guard = new CheckpointGuard(null, writer, new MemoryEventFeed(default), Scheduler.ThreadPool, (_, _) => { });
+        var guard = new CheckpointGuard(null, writer, new MemoryEventFeed(default), [], Scheduler.ThreadPool, (_, _) => { });
         var status = new ProjectionStatus
         {
             Projection = writer.Projection, Partition = default, State = ProjectionState.Running, Checkpoint = new(5), Head = new(9),

@@ -12,7 +12,7 @@ public sealed class SharedTailTests : IAsyncLifetime
     private readonly MemoryEventFeed _feed = new(default);
     private readonly CountingDecoder _decoder = new();
     private readonly MemoryAccount _account = MemoryAccount.Unlimited();
-    private readonly BatchLease _lease = BatchLease.Begin();
+    private readonly BatchLease _lease = new();
     private readonly SharedTail _tail;
 
     public SharedTailTests() => _tail = new SharedTail(_feed, _decoder, new ProjectionOptions(), Scheduler.ThreadPool, _account);

@@ -160,10 +160,6 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Waits until the program's projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => own.AttachedAsync();
 
-    /// <inheritdoc cref="ProjectionHost.SettleAsync"/>
-    public ValueTask SettleAsync(string projection, Position last, CancellationToken cancellationToken) =>
-        SetOf(projection).Models.Opened().Host.SettleAsync(projection, last.Partition, last, cancellationToken);
-
     /// <summary>Runs further projections from now on.</summary>
     /// <param name="set">The projections.</param>
     /// <param name="book">What its reactions send commands to.</param>

@@ -123,12 +123,16 @@ internal sealed record OpenProjections(
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
             plan.Jobs?.IncludeJobsOf(sink);
             var objects = parts.Own(new OwnedObjects(logging.CreateLogger<Book>(), time));
-            var (projections, versions) = await ConsumerChecks.MakeAsync(
-                plan, sink, objects, readiness, time, logging.CreateLogger<ProjectionHost>(), cancellationToken).ConfigureAwait(false);
-            var warnings = new ConsumerWarnings(logging.CreateLogger<ProjectionHost>());
-            warnings.Report(plan.MayRun ? projections : []);
+            var logger = logging.CreateLogger<ProjectionHost>();
+            var (projections, versions) = await ConsumerChecks.MakeAsync(plan, sink, objects, readiness, time, logger, cancellationToken)
+                .ConfigureAwait(false);
+            foreach (var projection in plan.MayRun ? projections : [])
+            {
+                foreach (var property in projection.NotIndexed.Distinct())
+                    logger.NotIndexed(projection.Writer.Projection.Label, property);
+            }
             foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffect>())
-                reaction.Logger = logging.CreateLogger<ProjectionHost>();
+                reaction.Logger = logger;
             var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)
                 .ToDictionary(p => p.Writer.Projection.Name, p => p.Audience);
             var context = new ProjectionRunnerContext(

@@ -34,7 +34,7 @@ internal sealed class OperatorDocuments(BookProjections projections, CurrentMode
             RequireNoPersonalData(name, projection);
 
         // A projection that is behind still has the documents of a deleted tenant.
-        var json = models.Tenants.IsDeleted(TenantOf(storedKey)) ? null
+        var json = models.Tenants.IsDeleted(QueryIndex.TenantOf(storedKey)?[TenantScope.Mark.Length..]) ? null
             : await read(projection.ReadModel!, storedKey, cancellationToken).ConfigureAwait(false);
         var note = projections.Progress.Pauses.IsPaused(name) ? "The projection is paused, so later events are not applied."
             : LagOf(projection.Writer.Projection) is { } lag ? lag
@@ -54,11 +54,6 @@ internal sealed class OperatorDocuments(BookProjections projections, CurrentMode
             : behind > 0 ? $"The projection is {behind} records behind on this node."
             : null;
     }
-
-    private static string? TenantOf(string storedKey) =>
-        TenantScope.IsMarked(storedKey) && storedKey.IndexOf('/', StringComparison.Ordinal) is > 0 and var end
-            ? storedKey[TenantScope.Mark.Length..end]
-            : null;
 
     /// <summary>Projections get events decrypted, and can copy a value to any member or key, where it outlives its subject's erasure. So
     /// only the declared types prove that documents have none. Declared categories do not: any stream can hold any event.</summary>

@@ -20,13 +20,13 @@ internal static class OrderChecks
                     $"{obstacle} Keep the read models in PostgreSQL, or {rule.SettingFor(ProjectionOrder.ByPartition)} " +
                     "if it needs no order.");
         }
-        if (await CompareAsync(required, site, token).ConfigureAwait(false) is { } refusal)
-            throw refusal;
+        if (await CompareAsync(required, site, token).ConfigureAwait(false) is [_, ..] refusals)
+            throw new DaybookException(ErrorCode.InvalidArgument, string.Join(Environment.NewLine, refusals.Select(each => each.Message)));
     }
 
     /// <summary>Commands work while the sink is down, so that does not fail the start. The <see cref="OrderReport"/> compares later.
     /// </summary>
-    private static async ValueTask<DaybookException?> CompareAsync(
+    private static async ValueTask<List<DaybookException>> CompareAsync(
         List<OpenProjection> consumers, ReadModelSite site, CancellationToken token)
     {
         List<DaybookException> refusals = [];
@@ -51,8 +51,7 @@ internal static class OrderChecks
                 // Damage parks this projection alone.
             }
         }
-        return refusals.Count == 0 ? null
-            : new(ErrorCode.InvalidArgument, string.Join(Environment.NewLine, refusals.Select(refusal => refusal.Message)));
+        return refusals;
     }
 
     private static DaybookException? RefusalOf(OrderRule rule, string position)

@@ -169,7 +169,7 @@ internal sealed partial class ProjectionRegistrations
     }
 
     private OpenProjection Opened(RegisteredReaction reaction, Type code) =>
-        new(reaction, null, null) { Audience = AudienceOf(code, reaction.Concerns) with { GetsForeignEvents = true } };
+        new(reaction, null, null) { Audience = AudienceOf(code, reaction.Caller.Concerns) with { GetsForeignEvents = true } };
 
     private EventAudience AudienceOf(Type reader, Func<ProjectedEvent, bool> selects) =>
         reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers

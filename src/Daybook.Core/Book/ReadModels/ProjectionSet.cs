@@ -30,7 +30,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
     [Unsupervised("The first attempt begins in this call, so that the owner's first waits find the runners. A job awaits and repeats it.")]
     public void Attach(IEventFeed feed, CancellationToken ownership)
     {
-        var attachment = new Attachment(feed) { PrecedesSink = Host is null, Ownership = ownership };
+        var attachment = new Attachment(feed, ownership, PrecedesSink: Host is null);
         _attached[feed.Partition] = attachment;
         attachment.Done = AttachAsync(attachment);
         if (attachment.Done.IsCompletedSuccessfully)
@@ -86,7 +86,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
             var opened = await models.Opening.OpenedAsync().ConfigureAwait(false);
             opened.Identify(progress, models.Reactions);
             await opened.EnterAsync(progress.Storage).ConfigureAwait(false);
-            if (_attached[attachment.Feed.Partition] == attachment)
+            if (ReferenceEquals(_attached[attachment.Feed.Partition], attachment))
             {
                 var incomplete = new IncompleteRecord(progress.Storage.Coordinator, attachment.Feed.Partition);
                 await opened.Host.AttachAsync(attachment.Feed, incomplete, attachment.Ownership, CancellationToken.None)
@@ -98,14 +98,8 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
         }
     }
 
-    private sealed class Attachment(IEventFeed feed)
+    private sealed record Attachment(IEventFeed Feed, CancellationToken Ownership, bool PrecedesSink)
     {
-        public IEventFeed Feed => feed;
-
-        public CancellationToken Ownership { get; init; }
-
-        public bool PrecedesSink { get; init; }
-
         public Task Done { get; set; } = Task.CompletedTask;
     }
 }

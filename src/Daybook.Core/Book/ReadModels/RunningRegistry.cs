@@ -120,7 +120,10 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
     public async ValueTask SettleAsync(ConsumerTraits trait, Position last, CancellationToken cancellationToken)
     {
         foreach (var (name, _) in await RunningAsync(trait, last.Partition, cancellationToken).ConfigureAwait(false))
-            await engine.Projections.SettleAsync(name, last, cancellationToken).ConfigureAwait(false);
+        {
+            var host = engine.Projections.SetOf(name).Models.Opened().Host;
+            await host.SettleAsync(name, last.Partition, last, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Waits until events before an offset may be deleted, and reports the subscriptions that lose some.</summary>

@@ -9,14 +9,8 @@ internal sealed class BatchLease : IDisposable
     private readonly List<IDisposable> _parts = [];
     private bool _isDisposed;
 
-    private BatchLease()
-    {
-    }
-
     /// <summary>Null until memory is reserved.</summary>
     public MemoryGrant? Grant { get; private set; }
-
-    public static BatchLease Begin() => new();
 
     public MemoryGrant Hold(MemoryGrant grant)
     {

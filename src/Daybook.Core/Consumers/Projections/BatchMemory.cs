@@ -51,7 +51,7 @@ internal sealed class BatchMemory(MemoryHolder holder, IEventFeed feed, int part
         var (least, wanted) = SizeOf(from, records);
         if (holder.TryTake(Math.Max(least, wanted / 2), wanted) is not { } grant)
             return null;
-        var lease = BatchLease.Begin();
+        var lease = new BatchLease();
         lease.Hold(grant);
         return lease;
     }

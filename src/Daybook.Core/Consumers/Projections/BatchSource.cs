@@ -33,18 +33,17 @@ internal abstract class BatchSource(RunnerSetup setup)
     /// <summary>The events of the last read; null if that batch must be stored even without any.</summary>
     public virtual IReadOnlyList<ProjectedEvent>? Passable => null;
 
-    /// <inheritdoc cref="ProjectionRunner.Statuses"/>
+    /// <summary>The status on each partition that it reads.</summary>
     public virtual IEnumerable<ProjectionStatus> Statuses => [Status.Current];
 
     /// <summary>The progress of a consumer that finishes events after their batch was applied; null for any other.</summary>
     public virtual (JournalOffset Checkpoint, int Skipped)? Finished => null;
 
-    /// <summary>The coordination record that counts its attempts.</summary>
-    public virtual string AttemptsKeyOn(PartitionId partition) =>
-        AttemptsState.KeyOf(setup.Writer.Projection, setup.Writer.Build, partition);
-
     /// <summary>What the sink has committed; null if that is the offset in the status.</summary>
     public virtual IProjectionCheckpoint? Stored => null;
+
+    /// <summary>One of the <see cref="Statuses"/>.</summary>
+    public virtual ProjectionStatus StatusOn(PartitionId partition) => Status.Current;
 
     /// <summary>Adds what only the source knows to a status.</summary>
     public virtual ProjectionStatus Describe(ProjectionStatus status) => status;
@@ -103,6 +102,6 @@ internal abstract class BatchSource(RunnerSetup setup)
     public virtual ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken) =>
         Status.WaitAsync(target, cancellationToken);
 
-    /// <inheritdoc cref="ProjectionRunner.Resume"/>
+    /// <summary>Retries what is parked, or skips the event at a position.</summary>
     public virtual void Resume(Position? skip) => Status.Resume(skip?.Offset);
 }

@@ -7,8 +7,7 @@ namespace Daybook.Projections;
 /// <summary>Reads and decodes the batches of one runner, from the shared tail or the feed, and one batch ahead during a catch-up.</summary>
 /// <param name="setup">Whose batches they are.</param>
 /// <param name="feed">What it reads.</param>
-/// <param name="tail">Its place in what others read of the same feed; null when it reads alone.</param>
-internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed, TailReader? tail) : BatchSource(setup)
+internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed) : BatchSource(setup)
 {
     private const int MostLoggedTypes = 100;
 
@@ -17,6 +16,7 @@ internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed, TailRead
     private readonly ProjectionId _consumer = setup.Writer.Projection;
     private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
+    private readonly TailReader? _tail = setup is { Pause: null, Build.Feed: null, Audience.Mirror: null } ? setup.Site.Tail.Join() : null;
     private BatchMemory? _usual, _small, _paced;
     private BatchLease? _lease;
     private (JournalOffset From, BatchLease Lease, Task<DecodedBatch> Reading)? _ahead;
@@ -41,7 +41,7 @@ internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed, TailRead
         set => Volatile.Write(ref _next, value.Value);
     }
 
-    protected EventAudience Audience { get; init; } = EventAudience.In(setup.Context, setup.Writer.Projection.Name);
+    protected EventAudience Audience { get; init; } = setup.Audience;
 
     /// <summary>Limits for a consumer that keeps a batch for long. It reads nothing ahead.</summary>
     protected (int Records, int Parts)? Limit { get; init; }
@@ -76,7 +76,7 @@ internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed, TailRead
         MoveTo(Next);
         await (_ahead?.Reading ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         DropAhead();
-        tail?.Dispose();
+        _tail?.Dispose();
     }
 
     /// <summary>Drops the last batch, and returns its memory.</summary>
@@ -104,7 +104,7 @@ internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed, TailRead
         if (pace is not null || _ahead?.From != from)
             DropAhead();
         _lease?.Dispose();
-        var lease = _lease = _ahead?.Lease ?? BatchLease.Begin();
+        var lease = _lease = _ahead?.Lease ?? new BatchLease();
         (var ahead, _ahead) = (_ahead?.Reading, null);
         if (Setup.Guard is { } guard && feed.Head <= from)
         {
@@ -147,12 +147,12 @@ internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed, TailRead
             : Math.Min(_context.Options.BatchRecords, Limit?.Records ?? int.MaxValue);
         // The tail has all events, so a reader that can skip uses it only once it has caught up.
         var ranges = Audience.Ranges;
-        if (tail is not null && Setup.Pace is null && !_machine.SkipsAny
+        if (_tail is not null && Setup.Pace is null && !_machine.SkipsAny
             && (ranges is null || head <= from || _machine.State == ProjectionState.Running)
-            && await tail.ReadAsync(from, records, lease, stop).ConfigureAwait(false) is { } shared)
+            && await _tail.ReadAsync(from, records, lease, stop).ConfigureAwait(false) is { } shared)
         {
             shared.Events.RemoveAll(projected => !Audience.MayGet(projected.Recorded) || _context.Decoder.IsDeleted(projected.Recorded));
-            _wasCut = tail.WasCut;
+            _wasCut = _tail.WasCut;
             await memory.CountSharedAsync(lease, shared, stop).ConfigureAwait(false);
             return Sifted(shared);
         }

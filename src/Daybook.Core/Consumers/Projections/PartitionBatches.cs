@@ -8,17 +8,13 @@ namespace Daybook.Projections;
 internal sealed class PartitionBatches : FeedBatches
 {
     private readonly IProjectionWriter _writer;
-    private readonly CheckpointBounds? _bounds;
     private readonly DocumentMemory _documents;
     private JournalOffset _applied;
 
-    /// <param name="setup">What is run.</param>
-    /// <param name="feed">The feed of the partition, which it reads unless the build replaces it.</param>
-    /// <param name="tail">Its place in what others read of the same feed; null when it reads alone.</param>
-    internal PartitionBatches(RunnerSetup setup, IEventFeed feed, TailReader? tail)
-        : base(setup, setup.Build.Feed?.Invoke(setup.IsMirror && feed is PartitionFeed owned ? new KeptFeed(owned) : feed) ?? feed, tail)
+    internal PartitionBatches(RunnerSetup setup)
+        : base(setup, setup.Build.Feed?.Invoke(Unwrapped(setup)) ?? setup.Site.Feed)
     {
-        (_writer, _bounds) = (setup.Writer, CheckpointBounds.On(feed));
+        _writer = setup.Writer;
         _documents = new DocumentMemory(_writer, setup.Context.HolderOf(_writer.Projection.Name));
         Status = new RunnerStatus(this, Feed);
     }
@@ -35,7 +31,8 @@ internal sealed class PartitionBatches : FeedBatches
     {
         await ReleaseAsync().ConfigureAwait(false);
         _applied = await _writer.StartAsync(Feed.Partition, Feed.Epoch, stop).ConfigureAwait(false);
-        var lostFrom = _bounds is null ? null : await _bounds.CheckAsync(_writer, _applied, stop).ConfigureAwait(false);
+        var bounds = CheckpointBounds.On(Setup.Site.Feed);
+        var lostFrom = bounds is null ? null : await bounds.CheckAsync(_writer, _applied, stop).ConfigureAwait(false);
         if (lostFrom is null && Setup.Context.Book?.Recovery() is { } recovery)
             _applied = await recovery.RefillAsync(Feed, _writer, _applied, stop).ConfigureAwait(false);
         Next = _applied;
@@ -68,6 +65,10 @@ internal sealed class PartitionBatches : FeedBatches
         MoveTo(limit);
         return new RunnerInput.Applied();
     }
+
+    /// <summary>What a build that replaces its feed gets.</summary>
+    private static IEventFeed Unwrapped(RunnerSetup setup) =>
+        setup is { Audience.Mirror: not null, Site.Feed: PartitionFeed owned } ? new KeptFeed(owned) : setup.Site.Feed;
 
     private async ValueTask WriteAsync(List<ProjectedEvent> events, JournalOffset next, RoundMember? member, CancellationToken stop)
     {

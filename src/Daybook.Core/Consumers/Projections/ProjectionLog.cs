@@ -54,6 +54,21 @@ internal static partial class ProjectionLog
     internal static partial void RolledBack(this ILogger logger, string projection, PartitionId partition, JournalOffset from,
         JournalOffset to);
 
+    [LoggerMessage(1354, LogLevel.Information,
+        "{Projection} runs in this process on partition {Partition}, because the owner has another version or another sink")]
+    internal static partial void StandsIn(this ILogger logger, string projection, PartitionId partition);
+
+    [LoggerMessage(1355, LogLevel.Warning, "This process cannot run the projections that the book's owner lacks: {Reason}")]
+    internal static partial void CannotStandIn(this ILogger logger, string reason);
+
+    [LoggerMessage(1356, LogLevel.Warning, "This process no longer waits for its read models before it reports ready: {Reason}")]
+    internal static partial void ReadyTooEarly(this ILogger logger, string reason);
+
+    /// <summary>It is found in the IL, which differs between builds, so it never fails a start.</summary>
+    [LoggerMessage(1831, LogLevel.Warning, "{Projection} does not index '{Property}', because it may depend on more than its document. " +
+        "Queries compute it in the process. If it depends only on the document, mark it with [DerivedValue]")]
+    internal static partial void NotIndexed(this ILogger logger, string projection, string property);
+
     [LoggerMessage(1105, LogLevel.Information, "{Projection} on partition {Partition} is {State} at offset {Checkpoint}")]
     private static partial void Became(this ILogger logger, string projection, PartitionId partition, ProjectionState state,
         JournalOffset checkpoint);

@@ -14,24 +14,14 @@ internal sealed class ProjectionRunner(BatchSource source)
     private ActiveFailure? _failure;
     private volatile RoundMember? _member;
 
+    public BatchSource Source => source;
+
     public RunnerSetup Setup => _setup;
 
     /// <summary>Null where the sink is not checked for lost commits.</summary>
     public CheckpointGuard? Guard => _setup.Guard;
 
-    /// <summary>Null for anything but a read model of the application in a book.</summary>
-    public Completeness? Completeness => _setup.Completeness;
-
-    /// <summary>Null unless it runs all partitions of a build.</summary>
-    public OrderedBatches? Merged => source as OrderedBatches;
-
     public ProjectionStatus Status => _status.Current;
-
-    /// <summary>The status on each partition that it reads.</summary>
-    public IEnumerable<ProjectionStatus> Statuses => source.Statuses;
-
-    /// <summary>True from just before the sink is notified that the end of the journal was reached.</summary>
-    public bool HasCaughtUp => _setup.HasCaughtUp;
 
     public bool HasWork => source.ActivityOf(RunnerAct.Read) is not null || Guard is { IsRecheckDue: true };
 
@@ -43,18 +33,6 @@ internal sealed class ProjectionRunner(BatchSource source)
     /// <summary>Completes with the stored checkpoint when it has reached a resolved target; fails when it cannot for now.</summary>
     public ValueTask<IProjectionCheckpoint> WaitAsync(BuildTarget target, CancellationToken cancellationToken) =>
         source.WaitAsync(target, cancellationToken);
-
-    /// <inheritdoc cref="RunnerStatus.Refresh"/>
-    public void Refresh() => _status.Refresh();
-
-    /// <summary>Retries what is parked, or skips the event at a position.</summary>
-    public void Resume(Position? skip) => source.Resume(skip);
-
-    public void ResumeAfterTruncation()
-    {
-        if (_status.Published.Code == ErrorCode.Truncated)
-            _failures.TryResume(null);
-    }
 
     /// <summary>Readers have begun or ceased to see its build.</summary>
     public void Follow(ProjectionBuild build)
@@ -93,7 +71,7 @@ internal sealed class ProjectionRunner(BatchSource source)
         for (var step = RunnerMachine.First; !MustStop;)
         {
             var input = await TryAsync(step, running).ConfigureAwait(false);
-            var isStopping = stop.IsCancellationRequested || _setup.Stopping is { IsCancellationRequested: true };
+            var isStopping = stop.IsCancellationRequested || _setup.Stopping.IsCancellationRequested;
             if (input is RunnerInput.Failed && (isStopping || MustStop))
                 break;
             if (step.Act == RunnerAct.Start)
@@ -118,9 +96,15 @@ internal sealed class ProjectionRunner(BatchSource source)
         return step;
     }
 
-    /// <summary>If so, the next read leaves the notice out.</summary>
-    private bool IsParkedAtTentativeNotice() =>
-        _setup.Machine.ParkedAt is { } recorded && _setup.Context.TryExcuse(_setup.Writer.Projection.Name, recorded, _setup.Machine.Error!);
+    /// <summary>Whether the failed event is a notice that the projection may not know. If so, the next read leaves it out.</summary>
+    private bool IsParkedAtTentativeNotice()
+    {
+        if (_setup.Machine.ParkedAt is not { } failed || _setup.Audience.Probe?.Excuse(failed) != true)
+            return false;
+        var error = _setup.Machine.Error!.GetBaseException();
+        _setup.Context.Logger.PassedOverRedaction(_setup.Writer.Projection.Name, failed.Position, error.GetType().Name);
+        return true;
+    }
 
     private async ValueTask<RunnerInput> TryAsync(RunnerStep step, CancellationToken stop)
     {
@@ -149,9 +133,9 @@ internal sealed class ProjectionRunner(BatchSource source)
         {
             case RunnerAct.Start:
                 return await StartAsync(stop).ConfigureAwait(false);
-            case RunnerAct.Read when _setup.Pause is { } pause:
+            case RunnerAct.Read when _setup.Pause is not null:
                 await source.ReleaseAsync().ConfigureAwait(false);
-                await (Guard?.WaitAsync(pause.HoldAsync, stop).AsTask() ?? pause.HoldAsync(stop)).ConfigureAwait(false);
+                await (Guard?.WaitAsync(HoldAsync, stop).AsTask() ?? HoldAsync(stop)).ConfigureAwait(false);
                 return new RunnerInput.Paused(); // its sink may have lost commits
             case RunnerAct.Read when MemberNow is { } member:
                 return await member.ReadAsync(stop).ConfigureAwait(false);
@@ -175,8 +159,15 @@ internal sealed class ProjectionRunner(BatchSource source)
         await _setup.BeforeClaim(stop).ConfigureAwait(false);
         var started = await source.StartAsync(stop).ConfigureAwait(false);
         if (_setup.Order is { } order)
-            await order.LoadAsync(Merged?.StatusOf(Status.Partition) ?? Status, stop).ConfigureAwait(false);
+            await order.LoadAsync(source.StatusOn(_setup.Site.Id), stop).ConfigureAwait(false);
         return started;
+    }
+
+    /// <summary>Ends only with an exception, as a read does when the owner is gone.</summary>
+    private async Task HoldAsync(CancellationToken cancellationToken)
+    {
+        await _setup.Site.Journal.StoppedAsync(cancellationToken).ConfigureAwait(false);
+        throw _setup.Site.Journal.Stopped!;
     }
 
     private async ValueTask TellCaughtUpAsync(PartitionId[] partitions, CancellationToken stop)

@@ -84,15 +84,6 @@ internal sealed record ProjectionRunnerContext(
         return !job.IsRunning;
     }
 
-    /// <summary>Whether a failed event is a notice that the projection may not know. If so, the next read leaves it out.</summary>
-    internal bool TryExcuse(string projection, RecordedEvent failed, Exception error)
-    {
-        if (EventAudience.In(this, projection).Probe?.Excuse(failed) != true)
-            return false;
-        Logger.PassedOverRedaction(projection, failed.Position, error.GetBaseException().GetType().Name);
-        return true;
-    }
-
     /// <summary>Notes a runner that did not end.</summary>
     internal void LeaveBehind(ProjectionId projection, PartitionId partition)
     {

@@ -18,6 +18,9 @@ internal static class RunnerErrors
     public static DaybookException Paused(ProjectionId consumer, string? reason) =>
         new(ErrorCode.InvalidArgument, $"{consumer.Label} handles no events. {reason}");
 
+    public static DaybookException NotOwned(string projection, PartitionId partition, string cure = "") => new(ErrorCode.NotOwner,
+        $"Partition {partition} is not owned here, so projection '{projection}' does not run on it here.{cure}");
+
     private static string Cure(ProjectionStatus status) =>
         $"Correct the cause, then call IProjections.Retry for '{status.Projection.Name}' and partition {status.Partition}" +
         (status.ParkedAt is { } parked ? $", or IProjections.Skip for position {parked.Position} to continue without that event." : ".");

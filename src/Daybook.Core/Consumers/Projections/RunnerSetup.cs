@@ -4,10 +4,10 @@ namespace Daybook.Projections;
 
 /// <summary>What a <see cref="ProjectionRunner"/> and its <see cref="BatchSource"/> share.</summary>
 /// <param name="build">What they run.</param>
-/// <param name="partition">The partition whose owner runs it.</param>
+/// <param name="site">The partition whose owner runs it.</param>
 /// <param name="context">What they share with other runners.</param>
 /// <param name="random">Spreads the pauses.</param>
-internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, ProjectionRunnerContext context, Random random)
+internal sealed class RunnerSetup(ProjectionBuild build, HostedPartition site, ProjectionRunnerContext context, Random random)
 {
     private volatile ProjectionBuild _build = build;
     private volatile bool _hasCaughtUp;
@@ -23,8 +23,9 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
 
     public ProjectionRunnerContext Context => context;
 
-    /// <summary>Whether it has an <see cref="EventAudience.Mirror"/>.</summary>
-    public bool IsMirror => EventAudience.In(context, Writer.Projection.Name).Mirror is not null;
+    public HostedPartition Site => site;
+
+    public EventAudience Audience { get; } = EventAudience.In(context, build.Writer.Projection.Name);
 
     public Random Random => random;
 
@@ -32,30 +33,30 @@ internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, 
     public BuildLead? Lead { get; init; }
 
     /// <summary>Is awaited before each claim.</summary>
-    public Func<CancellationToken, ValueTask> BeforeClaim { get; init; } = static _ => default;
+    public required Func<CancellationToken, ValueTask> BeforeClaim { get; init; }
 
-    public RunnerMachine Machine { get; } = new(build.Writer.Projection, partition);
+    public RunnerMachine Machine { get; } = new(build.Writer.Projection, site.Id);
 
     /// <summary>Cancelled when the host stops, or the run cannot continue. Set before the first step.</summary>
     public CancellationToken Ending { get; set; }
 
-    /// <summary>The token of its job, which is cancelled before all that derive from it; null if the runner gets that token itself.
-    /// </summary>
-    public CancellationToken? Stopping { get; set; }
+    /// <summary>The token of its job, which is cancelled a moment before <see cref="Ending"/>. Set before the first step.</summary>
+    public CancellationToken Stopping { get; set; }
 
-    /// <summary>Null unless an operator has paused the consumer.</summary>
-    public RunnerPause? Pause { get; init; }
+    /// <summary>Why an operator has paused the consumer; null if none has. A paused runner loads its checkpoint, and then waits until
+    /// another runner replaces it.</summary>
+    public string? Pause { get; init; }
 
     /// <inheritdoc cref="ProjectionRunner.Guard"/>
     public CheckpointGuard? Guard { get; init; }
 
-    /// <inheritdoc cref="ProjectionRunner.Completeness"/>
+    /// <summary>Null for anything but a read model of the application in a book.</summary>
     public Completeness? Completeness { get; init; }
 
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     public OrderReport? Order { get; init; }
 
-    /// <inheritdoc cref="ProjectionRunner.HasCaughtUp"/>
+    /// <summary>True from just before the sink is notified that the end of the journal was reached.</summary>
     public bool HasCaughtUp
     {
         get => _hasCaughtUp;

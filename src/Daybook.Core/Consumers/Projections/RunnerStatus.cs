@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
 using static Daybook.Projections.RunnerErrors;
@@ -19,16 +20,18 @@ internal sealed class RunnerStatus
         (RunnerAct.Start, ProjectionState.Starting, default, 0);
     private volatile Snapshot _now;
     private volatile IProjectionCheckpoint? _passed;
-    private volatile Action? _waitBegun;
     private bool _hasStarted;
 
-    internal RunnerStatus(BatchSource source, IEventFeed feed)
+    /// <param name="source">The batches of the runner.</param>
+    /// <param name="feed">The feed of the partition whose owner runs it.</param>
+    /// <param name="attemptsKey">The coordination record that counts its attempts; null for that of a build.</param>
+    internal RunnerStatus(BatchSource source, IEventFeed feed, string? attemptsKey = null)
     {
         (_source, _setup, _feed) = (source, source.Setup, feed);
         _waiters = new CheckpointWaiters(_setup.Context.Scheduler);
         _now = new Snapshot(ProjectionState.Starting, default, 0, null, _setup.Context.Time.GetTimestamp());
-        Attempts = new(
-            source.AttemptsKeyOn(feed.Partition), _setup.ClaimOn(feed), _setup.Context, () => _now.Checkpoint, () => _setup.Ending);
+        attemptsKey ??= AttemptsState.KeyOf(_setup.Writer.Projection, _setup.Writer.Build, feed.Partition);
+        Attempts = new(attemptsKey, _setup.ClaimOn(feed), _setup.Context, () => _now.Checkpoint, () => _setup.Ending);
         Failures = new ActiveFailures(_setup.Writer.Projection, feed.Partition, Attempts, _setup.Random);
         Failures.Changed += Refresh;
     }
@@ -48,10 +51,7 @@ internal sealed class RunnerStatus
 
     /// <summary>Called when <see cref="IsWaitedFor"/> may have become true.</summary>
     internal Action? WaitBegun
-    {
-        get => _waitBegun;
-        set => _waitBegun = value;
-    }
+{ get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The end of records that change nothing, while the stored checkpoint lies before them. It ends only the waits of queries.
     /// </summary>
@@ -195,7 +195,7 @@ internal sealed class RunnerStatus
             State = now.State,
             Checkpoint = now.Checkpoint,
             Head = _feed.Head,
-            Error = isClosed ? "the host was stopped" : now.State == ProjectionState.Paused ? _setup.Pause!.Reason : worst?.Text,
+            Error = isClosed ? "the host was stopped" : now.State == ProjectionState.Paused ? _setup.Pause : worst?.Text,
             Code = isClosed ? ErrorCode.Closed : (worst?.Error as DaybookException)?.Code,
             ParkedAt = now.State == ProjectionState.Parked ? worst!.Recorded : null,
             RetryingAt = now.State == ProjectionState.Retrying ? worst!.Recorded : null,

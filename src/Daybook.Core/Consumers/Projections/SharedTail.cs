@@ -125,7 +125,7 @@ internal sealed class SharedTail(
     {
         await scheduler.YieldAsync().ConfigureAwait(false);
         DecodedBatch? decoded = null;
-        var lease = BatchLease.Begin();
+        var lease = new BatchLease();
         try
         {
             var head = feed.Head;

@@ -11,6 +11,7 @@ internal sealed class PreparedQuery<TDocument>
     private const int MaxCandidates = 5000;
 
     private const int SearchPage = 200;
+    private const int SkippedAtOnce = 10_000;
 
     private readonly IQueryableReadModel<TDocument> _model;
     private readonly QueryPlan _stored;
@@ -46,9 +47,19 @@ internal sealed class PreparedQuery<TDocument>
     }
 
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAtAsync(
-        long offset, int limit, CancellationToken cancellationToken) =>
-        (RunsInSink ? await _model.FindAtAsync(_stored, offset, limit, cancellationToken).ConfigureAwait(false) : null)
-        ?? await QueryOffset.FindAsync((after, most) => FindAsync(after, most, cancellationToken), offset, limit).ConfigureAwait(false);
+        long offset, int limit, CancellationToken cancellationToken)
+    {
+        if (RunsInSink && await _model.FindAtAsync(_stored, offset, limit, cancellationToken).ConfigureAwait(false) is { } found)
+            return found;
+        QueryPosition? after = null;
+        for (; offset >= SkippedAtOnce; offset -= SkippedAtOnce) // matches are skipped by reading them, in steps that bound the memory
+        {
+            if (await FindAsync(after, SkippedAtOnce, cancellationToken).ConfigureAwait(false) is not { Count: SkippedAtOnce } skipped)
+                return [];
+            after = skipped[^1].Position;
+        }
+        return [.. (await FindAsync(after, (int)offset + limit, cancellationToken).ConfigureAwait(false)).Skip((int)offset)];
+    }
 
     public async ValueTask<long> CountAsync(CancellationToken cancellationToken)
     {

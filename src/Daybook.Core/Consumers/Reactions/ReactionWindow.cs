@@ -98,26 +98,18 @@ internal sealed class ReactionWindow(EffectRun run, Deliverer deliverer, int con
     private async ValueTask WaitForRoomAsync(JournalOffset unread, CancellationToken cancellationToken)
     {
         NoteUnread(unread);
-        if (IsLarge)
-            await WaitForSharedRoomAsync(cancellationToken).ConfigureAwait(false);
-        else
-            await run.WaitForAsync(HasRoom, cancellationToken).ConfigureAwait(false);
-        run.Stopping.ThrowIfCancellationRequested();
-        cancellationToken.ThrowIfCancellationRequested();
-    }
-
-    /// <summary>If all its own events are behind a parked one, only other windows can make room.</summary>
-    private async ValueTask WaitForSharedRoomAsync(CancellationToken cancellationToken)
-    {
-        _grant.Holder.Changed += run.Wake;
+        var shared = IsLarge ? _grant.Holder : null; // if all its own events are behind a parked one, only other windows can make room
+        shared?.Changed += run.Wake;
         try
         {
             await run.WaitForAsync(HasRoom, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
-            _grant.Holder.Changed -= run.Wake;
+            shared?.Changed -= run.Wake;
         }
+        run.Stopping.ThrowIfCancellationRequested();
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     private void NoteUnread(JournalOffset unread)

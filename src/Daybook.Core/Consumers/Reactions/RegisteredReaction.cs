@@ -9,7 +9,6 @@ namespace Daybook.Reactions;
 internal sealed class RegisteredReaction : SideEffect
 {
     private readonly ConcurrentDictionary<PartitionId, (Epoch Epoch, Slots Slots)> _slots = new();
-    private readonly ReactionCaller _caller;
     private readonly RetryPolicy _policy;
     private readonly Scheduler _scheduler;
     private readonly int _concurrency;
@@ -21,7 +20,7 @@ internal sealed class RegisteredReaction : SideEffect
     {
         (_policy, _concurrency, _scheduler) = (reaction.Retry, reaction.Concurrency, scheduler);
         ReactionSettings.Check(id, _policy, _concurrency);
-        _caller = new ReactionCaller(Name, reaction, time, scheduler, () => Logger)
+        Caller = new ReactionCaller(Name, reaction, time, scheduler, () => Logger)
         {
             LostSteps = () => InBook?.Holds().Steps.Where(step => step.Reaction == Name) ?? [],
         };
@@ -38,16 +37,13 @@ internal sealed class RegisteredReaction : SideEffect
     /// <summary>Its runs in this process that have loaded their progress.</summary>
     public ConcurrentDictionary<PartitionId, RewindableRun> Runs { get; } = new();
 
-    public bool Concerns(ProjectedEvent projected) => _caller.Concerns(projected);
-
-    /// <inheritdoc cref="ReactionCaller.MayConcern"/>
-    public bool MayConcern(ProjectedEvent projected) => _caller.MayConcern(projected);
+    public ReactionCaller Caller { get; }
 
     /// <summary>Until then the reaction waits.</summary>
-    public override void Bind(IReactingBook book) => _caller.Bind(book);
+    public override void Bind(IReactingBook book) => Caller.Bind(book);
 
     public override PartitionEffect On(EffectRun run) =>
-        new ReactionWindow(run, new Deliverer(run, _caller, _policy, SlotsOf(run.Feed.Partition, run.Feed.Epoch)), _concurrency);
+        new ReactionWindow(run, new Deliverer(run, Caller, _policy, SlotsOf(run.Feed.Partition, run.Feed.Epoch)), _concurrency);
 
     /// <summary>Makes one attempt outside the partition's order, with the same <see cref="ReactionContext.Id"/>. It records no progress,
     /// and throws what the reaction throws.</summary>
@@ -57,12 +53,12 @@ internal sealed class RegisteredReaction : SideEffect
         var delivery = new Delivery { Attempts = attempt, IsResumed = true };
         try
         {
-            await _caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
+            await Caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception) when (delivery.Commands is { MayResend: true })
         {
             // It failed on the recorded rejection of an earlier attempt. Only the next call sends that command again.
-            await _caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
+            await Caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -77,7 +77,7 @@ internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, IPartitio
         {
             var decoded = BatchDecoder.Decode(
                 new(default, default, [recorded]), default, run.Effect.Id.Name, run.Context.Decoder, static _ => false, static _ => false);
-            return decoded.Poison is not null || decoded.Events.Exists(Reaction.MayConcern);
+            return decoded.Poison is not null || decoded.Events.Exists(Reaction.Caller.MayConcern);
         }
         catch (LoadNeededException)
         {

@@ -21,7 +21,6 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
     private readonly Dictionary<PartitionId, Dictionary<string, ProgressRecorder>> _recorders = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly ConditionLog _failures = new(jobs.Time);
-    private ProgressSchedule? _schedule;
     private volatile bool _isHostStopping;
 
     /// <summary>It is open whenever a partition is owned.</summary>
@@ -41,6 +40,8 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
 
     /// <summary>Which of them, and which projections, an operator has paused.</summary>
     public ConsumerPauses Pauses => LazyInitializer.EnsureInitialized(ref field, () => new(storage, jobs, logger, _closing.Token));
+
+    public ProgressSchedule Schedule => LazyInitializer.EnsureInitialized(ref field, () => new(jobs, LogFailure, _closing.Token));
 
     public SuspectGate Suspects { get; } = new(jobs.Scheduler, jobs.Time);
 
@@ -96,14 +97,6 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
     public Task FlushAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(Recorders(null).Select(recorder => recorder.FlushAsync(cancellationToken)));
 
-    /// <inheritdoc cref="ProgressSchedule.Add"/>
-    public void Schedule(ProgressRecorder recorder)
-    {
-        lock (_lock)
-            _schedule ??= new ProgressSchedule(jobs, LogFailure, _closing.Token);
-        _schedule.Add(recorder);
-    }
-
     /// <summary>Makes a request to the coordinator. A failure is logged, unless the token was cancelled.</summary>
     public async Task TryAsync(Func<Task> request, CancellationToken cancellationToken)
     {
@@ -137,9 +130,8 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
         await jobs.Scheduler.CancelAsync(_closing).ConfigureAwait(false);
     }
 
-    private Task TryFlushAsync(ProgressRecorder recorder) => TryAsync(() => recorder.FlushAsync(_closing.Token), _closing.Token);
-
-    private Task FlushBrieflyAsync(List<ProgressRecorder> recorders) => BrieflyAsync(Task.WhenAll(recorders.Select(TryFlushAsync)));
+    private Task FlushBrieflyAsync(List<ProgressRecorder> recorders) =>
+        BrieflyAsync(Task.WhenAll(recorders.Select(recorder => TryAsync(() => recorder.FlushAsync(_closing.Token), _closing.Token))));
 
     /// <summary>Those of one partition, or of all.</summary>
     private List<ProgressRecorder> Recorders(PartitionId? partition)

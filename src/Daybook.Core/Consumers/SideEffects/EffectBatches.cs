@@ -21,26 +21,20 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
     private CommandTurns? _commands;
     private RewindableRun? _rewindable;
 
-    public EffectBatches(RunnerSetup setup, SideEffect effect, IEventFeed feed, TailReader? tail)
-        : base(setup, feed, tail)
+    public EffectBatches(RunnerSetup setup, SideEffect effect)
+        : base(setup, setup.Site.Feed)
     {
-        _run = new EffectRun(effect, feed, setup, new RunnerStatus(this, feed));
+        _run = new EffectRun(effect, setup, new RunnerStatus(this, Feed, AttemptsState.KeyOf(effect.Id.Name, Feed.Partition)));
         _effect = effect.On(_run);
         Audience = Audience with { SkipsHistory = effect.Start == ReactionStart.Now };
         Limit = (effect.BatchRecords, effect.BatchParts);
+        Journals = setup.Site.Incomplete is null ? null : setup.Context.Site.Index().Owners;
+        if (Journals is not null && IsReactionInOrder)
+            Audience = Audience.InOrderOf(Journals.Map.Count);
     }
 
     /// <summary>The other partitions; null outside a book.</summary>
-    public IPartitionClient? Journals
-    {
-        get;
-        init
-        {
-            field = value;
-            if (value is not null && IsReactionInOrder)
-                Audience = Audience.InOrderOf(value.Map.Count);
-        }
-    }
+    private IPartitionClient? Journals { get; }
 
     public override RunnerStatus Status => _run.Status;
 
@@ -59,8 +53,6 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
     private JournalOffset PausedAt => _run.Progress.Stored.InBook?.Current.Next ?? _run.Progress.Stored.InSink;
 
     private bool IsOff => _run.Context.Book?.Switch is { IsOff: true };
-
-    public override string AttemptsKeyOn(PartitionId partition) => AttemptsState.KeyOf(Setup.Writer.Projection.Name, partition);
 
     public override string? ActivityOf(RunnerAct act) =>
         IsOff ? null
@@ -93,7 +85,6 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
     public override async Task RunAsync(Func<CancellationToken, Task> steps, CancellationToken stop)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        _run.Stopping = Setup.Stopping ?? stop;
         Setup.Ending = ending.Token;
         if (_run.Effect.InOrder && Journals is not null)
             _turns = _run.Effect.Turns[Feed.Partition] = new EffectTurns(_run, Journals);

@@ -10,9 +10,11 @@ internal sealed class EffectRun
     private readonly Signal _signal;
     private readonly RunnerSetup _setup;
 
-    public EffectRun(SideEffect effect, IEventFeed feed, RunnerSetup setup, RunnerStatus status)
+    public EffectRun(SideEffect effect, RunnerSetup setup, RunnerStatus status)
     {
-        (Effect, Feed, _setup, Status) = (effect, feed, setup, status);
+        Effect = effect;
+        _setup = setup;
+        Status = status;
         _signal = new Signal(Context.Scheduler);
         Progress = new EffectProgress(this);
         Failures.Changed += Wake;
@@ -21,7 +23,7 @@ internal sealed class EffectRun
 
     public SideEffect Effect { get; }
 
-    public IEventFeed Feed { get; }
+    public IEventFeed Feed => _setup.Site.Feed;
 
     public ProjectionRunnerContext Context => _setup.Context;
 
@@ -37,8 +39,8 @@ internal sealed class EffectRun
     /// <inheritdoc cref="RunnerSetup.Ending"/>
     public CancellationToken Ending => _setup.Ending;
 
-    /// <summary>The host's own token, which is cancelled a moment before <see cref="Ending"/>.</summary>
-    public CancellationToken Stopping { get; set; }
+    /// <inheritdoc cref="RunnerSetup.Stopping"/>
+    public CancellationToken Stopping => _setup.Stopping;
 
     /// <summary>Waits for a condition that depends on the progress, the failures or the side effect's own state.</summary>
     public ValueTask WaitForAsync(Func<bool> condition, CancellationToken cancellationToken) =>

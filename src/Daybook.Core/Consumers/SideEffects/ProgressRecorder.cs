@@ -167,7 +167,7 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
                 return;
             _isScheduled = true;
         }
-        book.Schedule(this);
+        book.Schedule.Add(this);
     }
 
     /// <summary>Ends the wait for a write, and begins another if the book is still behind.</summary>

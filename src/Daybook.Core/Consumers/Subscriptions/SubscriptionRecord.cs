@@ -4,26 +4,19 @@ using Daybook.Core.Rpc;
 namespace Daybook.Core.Consumers;
 
 /// <summary>The record of a named subscription.</summary>
-internal sealed class SubscriptionRecord
+/// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be a name.</exception>
+internal sealed class SubscriptionRecord(ISubscriptionRecords records, string name)
 {
-    private readonly ISubscriptionRecords _records;
-
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be a name.</exception>
-    public SubscriptionRecord(ISubscriptionRecords records, string name)
-    {
-        if (string.IsNullOrEmpty(name) || name.Length > 100 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{name}' is not a valid subscription name: 1 to 100 letters, digits, '-' and '_' are allowed.");
-        (_records, Name) = (records, name);
-    }
-
-    public string Name { get; }
+    public string Name { get; } = name is { Length: > 0 and <= 100 } && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
+        ? name
+        : throw new DaybookException(ErrorCode.InvalidArgument,
+            $"'{name}' is not a valid subscription name: 1 to 100 letters, digits, '-' and '_' are allowed.");
 
     /// <summary>The id of the subscriber that writes; null for any other writer.</summary>
     public string? Member { get; init; }
 
     public async ValueTask<SubscriptionState?> ReadAsync(CancellationToken cancellationToken) =>
-        await _records.RecordAsync(Name, null, cancellationToken).ConfigureAwait(false) is { } found ? SubscriptionState.Parse(found)
+        await records.RecordAsync(Name, null, cancellationToken).ConfigureAwait(false) is { } found ? SubscriptionState.Parse(found)
             : null;
 
     /// <summary>Changes the record, and begins again when somebody else did meanwhile.</summary>
@@ -33,7 +26,7 @@ internal sealed class SubscriptionRecord
     public async ValueTask<SubscriptionState?> ChangeAsync(Func<SubscriptionState?, SubscriptionState?> change,
         CancellationToken cancellationToken)
     {
-        var record = await _records.RecordAsync(Name, null, cancellationToken).ConfigureAwait(false);
+        var record = await records.RecordAsync(Name, null, cancellationToken).ConfigureAwait(false);
         while (true)
         {
             var found = record is null ? null : SubscriptionState.Parse(record);
@@ -45,7 +38,7 @@ internal sealed class SubscriptionRecord
             {
                 Partitions = Member is null ? null : HeldIn(found).Union(HeldIn(changed)),
             };
-            record = await _records.RecordAsync(Name, write, cancellationToken).ConfigureAwait(false);
+            record = await records.RecordAsync(Name, write, cancellationToken).ConfigureAwait(false);
             if (record is not null && record.Value.Span.SequenceEqual(bytes))
                 return changed;
         }

@@ -28,7 +28,7 @@ internal interface IBuild : IAsyncDisposable
     /// <exception cref="DaybookException">It is parked, paused or stopped.</exception>
     ValueTask<JournalOffset[]> ReachAsync(BuildTarget target, CancellationToken cancellationToken);
 
-    /// <inheritdoc cref="ProjectionRunner.Resume"/>
+    /// <inheritdoc cref="BatchSource.Resume"/>
     void Resume(PartitionId partition, Position? skip);
 
     /// <inheritdoc cref="IProjections.AcceptIncompleteAsync"/>

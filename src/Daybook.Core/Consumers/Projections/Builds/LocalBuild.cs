@@ -12,7 +12,7 @@ internal sealed class LocalBuild : IBuild
     {
         _build = build;
         Lead = lead;
-        _job = new RunnerJob(build, site, lead, setup => new OrderedBatches(setup, site.Journal, build.Order!));
+        _job = new RunnerJob(build, site, lead);
     }
 
     public BuildLead Lead { get; }
@@ -38,8 +38,8 @@ internal sealed class LocalBuild : IBuild
     {
         try
         {
-            var resolved = target.IsResolved ? target
-                : await _build.Index.ResolveAsync(target, _job.Runner.Merged!.HasWholeCommands, cancellationToken).ConfigureAwait(false);
+            var isByCommand = ((OrderedBatches)_job.Runner.Source).HasWholeCommands;
+            var resolved = await _build.Index.ResolveAsync(target, isByCommand, cancellationToken).ConfigureAwait(false);
             var stored = await _job.WaitAsync(resolved, cancellationToken).ConfigureAwait(false);
             return target.IsQuery ? ((OrderedCheckpoint)stored).Offsets : [];
         }
@@ -49,7 +49,7 @@ internal sealed class LocalBuild : IBuild
         }
     }
 
-    public void Resume(PartitionId partition, Position? skip) => _job.Runner.Resume(skip);
+    public void Resume(PartitionId partition, Position? skip) => _job.Runner.Source.Resume(skip);
 
     public ValueTask AcceptIncompleteAsync(HostedPartition site, CancellationToken cancellationToken) =>
         _job.AcceptIncompleteAsync(cancellationToken);

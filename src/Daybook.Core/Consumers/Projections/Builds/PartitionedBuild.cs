@@ -23,7 +23,7 @@ internal sealed class PartitionedBuild(HostedBuild build) : IBuild
         var before = JobOn(partition);
         if (before?.Site == site)
             return;
-        var next = site is null ? null : new RunnerJob(build, site, lead: null, site.BatchesOf);
+        var next = site is null ? null : new RunnerJob(build, site, lead: null);
         if (next is null)
             _jobs.TryRemove(partition, out _);
         else
@@ -46,14 +46,15 @@ internal sealed class PartitionedBuild(HostedBuild build) : IBuild
         return target.IsQuery ? [.. target.Positions.Select((position, index) => reached[index] ?? position.Offset.Plus(1))] : [];
     }
 
-    public void Resume(PartitionId partition, Position? skip) =>
-        (JobOn(partition) ?? throw build.NotOwned(partition)).Runner.Resume(skip);
+    public void Resume(PartitionId partition, Position? skip) => RequireJob(partition).Runner.Source.Resume(skip);
 
     public ValueTask AcceptIncompleteAsync(HostedPartition site, CancellationToken cancellationToken) =>
-        (JobOn(site.Id) ?? throw build.NotOwned(site.Id)).AcceptIncompleteAsync(cancellationToken);
+        RequireJob(site.Id).AcceptIncompleteAsync(cancellationToken);
 
     public async ValueTask DisposeAsync() =>
         await Task.WhenAll(Jobs.Select(job => job.DisposeAsync().AsTask())).ConfigureAwait(false);
+
+    private RunnerJob RequireJob(PartitionId partition) => JobOn(partition) ?? throw build.NotOwned(partition);
 
     /// <returns>The stored checkpoint; null if another process runs the partition.</returns>
     private async Task<JournalOffset?> TryHereAsync(BuildTarget target, Position position, CancellationToken cancellationToken)

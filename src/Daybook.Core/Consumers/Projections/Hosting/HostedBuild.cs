@@ -50,9 +50,6 @@ internal sealed class HostedBuild : IAsyncDisposable
     /// <summary>If it was current from its start, in place of another build: how many partitions the host had attached by then.</summary>
     public long ReplacedAt { get; init; }
 
-    /// <summary>The partition that leads it. That is the first one if there is none, or it is not known yet.</summary>
-    public PartitionId LeadPartition => Order?.Lead?.Partition ?? default;
-
     public IEnumerable<HostedPartition> Sites => _partitions.Of(_build);
 
     public ReadIndex Index => Context.Site.Index();
@@ -177,8 +174,7 @@ internal sealed class HostedBuild : IAsyncDisposable
         return report?.Describe(status) ?? status;
     }
 
-    public DaybookException NotOwned(PartitionId partition) => new(ErrorCode.NotOwner,
-        $"Partition {partition} is not owned here, so projection '{Name}' does not run on it here.");
+    public DaybookException NotOwned(PartitionId partition) => RunnerErrors.NotOwned(Name, partition);
 
     public async ValueTask DisposeAsync()
     {

@@ -7,12 +7,13 @@ namespace Daybook.Projections;
 /// <summary>A partition that the consumers of this process read: as its owner, or as the stand-in for one projection.</summary>
 internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext context) : IAsyncDisposable
 {
-    private readonly SharedTail _tail = new(feed, context.Decoder, context.Options, context.Scheduler, context.Memory);
     private CancellationTokenRegistration _lost;
 
     public PartitionId Id => feed.Partition;
 
     public IEventFeed Feed => feed;
+
+    public SharedTail Tail { get; } = new(feed, context.Decoder, context.Options, context.Scheduler, context.Memory);
 
     /// <summary>The feed, in a book.</summary>
     public PartitionFeed Journal => (PartitionFeed)feed;
@@ -35,11 +36,6 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
     /// <summary>Whether one of several owners has lost the partition. That is routine, so it reports nothing of it.</summary>
     public bool HasMoved => Incomplete is not null && context.Site.IsSpread && !IsLive;
 
-    /// <summary>The batches of this partition alone.</summary>
-    public BatchSource BatchesOf(RunnerSetup setup) => setup.Writer is SideEffect effect
-        ? new EffectBatches(setup, effect, feed, TailFor(setup)) { Journals = Incomplete is null ? null : context.Site.Index().Owners }
-        : new PartitionBatches(setup, feed, setup.Build.Feed is null && !setup.IsMirror ? TailFor(setup) : null);
-
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     public OrderReport? ReportOf(ProjectionBuild build, BuildOrder? order) =>
         build.Feed is null && Incomplete is not null && build.Writer is not SideEffect
@@ -48,13 +44,14 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
             : null;
 
     /// <summary>Null where the sink is not checked for lost commits.</summary>
-    public CheckpointGuard? GuardOf(IProjectionWriter writer, bool isOrdered) => context.Watch is { } watch
-        ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))
-        {
-            Keys = [.. (isOrdered ? context.Site.Index().Map.All : [Id])
-                .Select(each => new CheckpointKey(writer.Projection, writer.Build, each))],
-        }
-        : null;
+    public CheckpointGuard? GuardOf(IProjectionWriter writer, bool isOrdered)
+    {
+        if (context.Watch is not { } watch)
+            return null;
+        var partitions = isOrdered ? context.Site.Index().Map.All : [Id];
+        CheckpointKey[] keys = [.. partitions.Select(each => new CheckpointKey(writer.Projection, writer.Build, each))];
+        return new(watch.Sink, writer, feed, keys, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to));
+    }
 
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     public Completeness? CompletenessOf(IProjectionWriter writer, bool isOrdered) =>
@@ -72,10 +69,8 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
     public ValueTask DisposeAsync()
     {
         _lost.Unregister();
-        return _tail.DisposeAsync();
+        return Tail.DisposeAsync();
     }
-
-    private TailReader? TailFor(RunnerSetup setup) => setup.Pause is null ? _tail.Join() : null;
 
     private void RolledBack(ProjectionId projection, JournalOffset from, JournalOffset to)
     {

@@ -123,10 +123,7 @@ public sealed partial class ProjectionHost
         var builds = Array.FindAll(BuildsOf(projection), build => build.SiteOn(partition) is not null);
         if (builds.Length == 0 && _stopped)
             throw Stopped("none can be resumed or waited for");
-        return builds.Length > 0
-            ? builds
-            : throw new DaybookException(ErrorCode.NotOwner,
-                $"Partition {partition} is not owned here, so projection '{projection}' does not run on it here.");
+        return builds.Length > 0 ? builds : throw RunnerErrors.NotOwned(projection, partition);
     }
 
     /// <summary>The builds on a partition. If another process has it, they are the ordered ones that this process can resume.</summary>
@@ -136,11 +133,8 @@ public sealed partial class ProjectionHost
             return BuildsOn(projection, partition);
         var builds = Array.FindAll(BuildsOf(projection), build => build.Running is LocalBuild
             || (build.Order is { IsOrdered: true } && build.Sites.Any(site => site.IsLive)));
-        return builds.Length > 0
-            ? builds
-            : throw new DaybookException(ErrorCode.NotOwner,
-                $"Partition {partition} is not owned here, so projection '{projection}' does not run on it here. Make the call in the " +
-                "process that owns it, or use 'daybook projections' or the dashboard.");
+        return builds.Length > 0 ? builds : throw RunnerErrors.NotOwned(
+            projection, partition, " Make the call in the process that owns it, or use 'daybook projections' or the dashboard.");
     }
 
     /// <summary>Resumes every build that is parked there; when none is, the first reports what it does instead.</summary>

@@ -50,8 +50,8 @@ public sealed partial class ProjectionHost : IBuildOwners
     /// <summary>The <see cref="HostedBuild.Order"/> of a projection's current build.</summary>
     internal BuildOrder? OrderOf(string projection) => CurrentBuild(projection)?.Order;
 
-    /// <summary>The <see cref="HostedBuild.LeadPartition"/> of a projection's current build.</summary>
-    internal PartitionId LeadOf(string projection) => CurrentBuild(projection)?.LeadPartition ?? default;
+    /// <summary>The partition that leads a projection's current build. That is the first one if it has no known lead.</summary>
+    internal PartitionId LeadOf(string projection) => OrderOf(projection)?.Lead?.Partition ?? default;
 
     /// <summary>The epoch with which an owner of a partition claims a projection's current build.</summary>
     internal Epoch ClaimOf(string projection, PartitionId partition, Epoch owner) =>

@@ -188,7 +188,7 @@ public sealed partial class ProjectionHost : IProjections, IAsyncDisposable
         await Task.WhenAll(_builds.Select(build => build.PlaceAsync(partition))).ConfigureAwait(false);
         foreach (var site in gone)
             await site.DisposeAsync().ConfigureAwait(false);
-        if (_context.Watch is { Job: null } watch && Jobs.Any(job => job.Runner.Guard is not null))
+        if (_context.Watch is { Job: null } watch && Guarded().Any())
             watch.Start(_context.Jobs, Guarded);
     }
 
@@ -215,8 +215,7 @@ public sealed partial class ProjectionHost : IProjections, IAsyncDisposable
         return new HostedBuild(build, order, _partitions, _context) { ReplacedAt = replacedAt };
     }
 
-    private IEnumerable<(CheckpointGuard Guard, ProjectionState State)> Guarded() =>
-        Jobs.Select(job => job.Runner).Where(runner => runner.Guard is not null).Select(runner => (runner.Guard!, runner.Status.State));
+    private IEnumerable<ProjectionRunner> Guarded() => Jobs.Select(job => job.Runner).Where(runner => runner.Guard is not null);
 
     private void TellListeners(ProjectionId projection, PartitionId partition)
     {

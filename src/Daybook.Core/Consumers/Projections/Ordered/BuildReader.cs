@@ -152,7 +152,7 @@ internal sealed class BuildReader(RunnerSetup setup, ReadIndex index, BuildLimit
     /// <summary>A run has only what the merge holds in memory, so a batch joins runs until it has what the journals had.</summary>
     private async Task<MergedBatch> FetchAsync(TransactionReader merge, CancellationToken end)
     {
-        var lease = _ofReading = BatchLease.Begin();
+        var lease = _ofReading = new BatchLease();
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await _context.Scheduler.YieldAsync().ConfigureAwait(false);
         var batch = new MergedBatch([], new(default, default, []), Position);

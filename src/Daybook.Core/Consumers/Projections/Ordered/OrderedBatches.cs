@@ -27,21 +27,18 @@ internal sealed class OrderedBatches : BatchSource
     private int[] _skipped = [];
     private JournalOffset? _reloadedTo; // the book's mark still matches if no record followed the start of the reload
 
-    /// <param name="setup">What is run.</param>
-    /// <param name="lead">The feed of the partition whose owner runs it.</param>
-    /// <param name="order">Chooses the view.</param>
-    internal OrderedBatches(RunnerSetup setup, PartitionFeed lead, BuildOrder order)
+    internal OrderedBatches(RunnerSetup setup, BuildOrder order)
         : base(setup)
     {
         _writer = (IAtomicWriter)setup.Writer;
-        _lead = lead;
+        _lead = setup.Site.Journal;
         _context = setup.Context;
         _index = _context.Site.Index();
         _order = order;
         _stored = new OrderedCheckpoint(_index.Map.Count);
         _foldRunner = order.Rule.FoldsConcurrently ? _context.PartRunner : null;
         _reader = new BuildReader(setup, _index, setup.Build.Feed is { } bound ? new BuildLimit(bound, _index.Map.All, Epoch) : null);
-        Status = new RunnerStatus(this, lead);
+        Status = new RunnerStatus(this, _lead);
     }
 
     public override RunnerStatus Status { get; }
@@ -74,7 +71,7 @@ internal sealed class OrderedBatches : BatchSource
     private bool SharesRounds => !_order.Rule.HasLookups;
 
     /// <summary>Null unless it can replace its documents with the states of their aggregates.</summary>
-    private IStateSource? States => Setup.Completeness is null ? null : EventAudience.In(_context, _writer.Projection.Name).States;
+    private IStateSource? States => Setup.Completeness is null ? null : Setup.Audience.States;
 
     /// <summary>The <see cref="RunnerStatus"/> counts in sums of offsets.</summary>
     private BuildStatus Now
@@ -88,7 +85,7 @@ internal sealed class OrderedBatches : BatchSource
         }
     }
 
-    public ProjectionStatus StatusOf(PartitionId partition) => RowOf(Now, partition);
+    public override ProjectionStatus StatusOn(PartitionId partition) => RowOf(Now, partition);
 
     /// <summary>All partitions are parked together, so a caller may retry each of them: only the first call finds it parked.</summary>
     public override void Resume(Position? skip)
@@ -207,7 +204,7 @@ internal sealed class OrderedBatches : BatchSource
 
     private Task<bool> OpenAsync(TransactionPosition? from, CancellationToken stop)
     {
-        var audience = EventAudience.In(_context, _writer.Projection.Name);
+        var audience = Setup.Audience;
         var rules = new MergeRules
         {
             IsByRecord = !HasWholeCommands,

@@ -3,21 +3,24 @@ namespace Daybook.Projections;
 /// <summary>How far an ordered build has come. Immutable.</summary>
 internal sealed class OrderedCheckpoint : IProjectionCheckpoint
 {
-    private readonly JournalOffset[] _offsets;
     private string? _text;
 
-    /// <summary>Before the first batch.</summary>
-    public OrderedCheckpoint(int partitions) => (_offsets, _text) = (new JournalOffset[partitions], "");
+    /// <summary>Before the first record, whatever text the sink has.</summary>
+    public OrderedCheckpoint(int partitions, string text = "")
+    {
+        Offsets = new JournalOffset[partitions];
+        _text = text;
+    }
 
     /// <param name="position">The position of the merge.</param>
     /// <param name="text">Its text in the sink; null if it is not stored yet.</param>
     public OrderedCheckpoint(TransactionPosition position, string? text = null)
     {
-        _offsets = new JournalOffset[position.Partitions];
-        for (var number = 0; number < _offsets.Length; number++)
+        Offsets = new JournalOffset[position.Partitions];
+        for (var number = 0; number < Offsets.Length; number++)
         {
-            _offsets[number] = position.NextOf(new PartitionId(number));
-            Sum = Sum.Plus(_offsets[number].Value);
+            Offsets[number] = position.NextOf(new PartitionId(number));
+            Sum = Sum.Plus(Offsets[number].Value);
         }
         (Position, _text) = (position, text);
     }
@@ -33,17 +36,14 @@ internal sealed class OrderedCheckpoint : IProjectionCheckpoint
 
     /// <inheritdoc cref="OrderMark.Parse"/>
     public static OrderedCheckpoint Parse(string text, int partitions) =>
-        OrderMark.Parse(text) is (var mark, { } position) ? new(position, text) { Mark = mark } : Empty(partitions, text);
-
-    /// <summary>Before the first record, whatever text the sink has.</summary>
-    public static OrderedCheckpoint Empty(int partitions, string text) => new(partitions) { _text = text };
+        OrderMark.Parse(text) is (var mark, { } position) ? new(position, text) { Mark = mark } : new(partitions, text);
 
     public JournalOffset Sum { get; }
 
     /// <summary>Its offsets by partition. They must not be changed.</summary>
-    public JournalOffset[] Offsets => _offsets;
+    public JournalOffset[] Offsets { get; }
 
-    public JournalOffset this[PartitionId partition] => _offsets[partition.Value];
+    public JournalOffset this[PartitionId partition] => Offsets[partition.Value];
 
     /// <summary>Whether the read model has the whole transaction that a record commits.</summary>
     public bool Covers(Position position) => Mark is { View: ProjectionOrder.ByRecord }
@@ -57,7 +57,7 @@ internal sealed class OrderedCheckpoint : IProjectionCheckpoint
     {
         for (var number = 0; number < ends.Length; number++)
         {
-            if (_offsets[number] < ends[number])
+            if (Offsets[number] < ends[number])
                 return false;
         }
         return true;
@@ -67,10 +67,10 @@ internal sealed class OrderedCheckpoint : IProjectionCheckpoint
     public AtomicBatch To(OrderedCheckpoint next, Epoch epoch, IReadOnlyList<ProjectedEvent> events, IReadOnlyList<RecordedEvent> skipped)
     {
         var moves = new List<ProjectionBatch>();
-        for (var number = 0; number < _offsets.Length; number++)
+        for (var number = 0; number < Offsets.Length; number++)
         {
-            if (number == 0 || next._offsets[number] != _offsets[number])
-                moves.Add(new ProjectionBatch(new PartitionId(number), epoch, _offsets[number], next._offsets[number], []));
+            if (number == 0 || next.Offsets[number] != Offsets[number])
+                moves.Add(new ProjectionBatch(new PartitionId(number), epoch, Offsets[number], next.Offsets[number], []));
         }
         return new(new ProjectionBatch(default(PartitionId), epoch, Sum, next.Sum, events) { Skipped = skipped }, moves, Text, next.Text);
     }

@@ -28,7 +28,7 @@ internal sealed class OrderedClaim(RunnerSetup setup, PartitionFeed lead, ReadIn
             : await StartEachAsync(stop).ConfigureAwait(false);
         var checkpoint = Parse(await _writer.ReadPositionAsync(stop).ConfigureAwait(false));
         if (checkpoint.Mark is not null && offsets.All(static offset => offset.Value == 0)) // reset, as for a build by partition
-            checkpoint = OrderedCheckpoint.Empty(index.Map.Count, checkpoint.Text);
+            checkpoint = new OrderedCheckpoint(index.Map.Count, checkpoint.Text);
         if ((checkpoint.Position?.Partitions ?? index.Map.Count) != index.Map.Count
             || !index.Map.All.Select(partition => checkpoint[partition]).SequenceEqual(offsets))
             throw Damaged("does not match its checkpoints", null);

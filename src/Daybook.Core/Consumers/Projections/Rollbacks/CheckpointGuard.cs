@@ -9,15 +9,16 @@ namespace Daybook.Projections;
 /// <param name="sink">The sink; null if it can be checked only by starting again.</param>
 /// <param name="writer">What the runner writes.</param>
 /// <param name="feed">What it reads.</param>
+/// <param name="keys">The stored checkpoints whose sum is the runner's. An ordered build has one for each partition.</param>
 /// <param name="scheduler">Runs those who wait.</param>
 /// <param name="rolledBack">Gets the old and the new checkpoint after the runner has gone back.</param>
 internal sealed class CheckpointGuard(
-    IRollbackAwareSink? sink, IProjectionWriter writer, IEventFeed feed, Scheduler scheduler,
+    IRollbackAwareSink? sink, IProjectionWriter writer, IEventFeed feed, IReadOnlyList<CheckpointKey> keys, Scheduler scheduler,
     Action<JournalOffset, JournalOffset> rolledBack)
 {
     private readonly Lock _lock = new();
     private readonly Scheduler _scheduler = scheduler;
-    private readonly CheckpointSampler _stored = new(sink, scheduler);
+    private readonly SharedRequest<JournalOffset?> _stored = new((_, token) => TryReadAsync(sink, keys, token), scheduler);
     private readonly List<Promise<ProjectionStatus?>> _taken = [];
     private Promise<ProjectionStatus?>? _requested;
     private CancellationTokenSource? _idle;
@@ -28,8 +29,7 @@ internal sealed class CheckpointGuard(
     private long _appliedIn; // the closed rounds at the end of the last batch; 0 while the checkpoint is in doubt
     private int _rollbacks;
 
-    /// <summary>The stored checkpoints whose sum is the runner's. An ordered build has one for each partition.</summary>
-    public IReadOnlyList<CheckpointKey> Keys { get; init; } = [new(writer.Projection, writer.Build, feed.Partition)];
+    public IReadOnlyList<CheckpointKey> Keys { get; } = keys;
 
     /// <summary>How often the runner has gone back.</summary>
     public int Rollbacks => Volatile.Read(ref _rollbacks);
@@ -75,7 +75,7 @@ internal sealed class CheckpointGuard(
     /// <returns>Null, or the status of a runner that halted first.</returns>
     public async Task<ProjectionStatus?> ConfirmAsync(JournalOffset offset, CancellationToken cancellationToken)
     {
-        var stored = await _stored.ReadAsync(Keys, cancellationToken).ConfigureAwait(false);
+        var stored = await _stored.AskAsync([], cancellationToken).ConfigureAwait(false); // an earlier query may have missed a loss
         return stored > offset ? null : await RecheckAsync(stored).WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -177,6 +177,22 @@ internal sealed class CheckpointGuard(
             _ended = status;
         TakeRequest();
         Answer(status);
+    }
+
+    /// <returns>The sum of the stored checkpoints; null if the sink cannot tell.</returns>
+    private static async Task<JournalOffset?> TryReadAsync(
+        IRollbackAwareSink? sink, IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return sink is not null && await sink.ReadCheckpointsAsync(keys, cancellationToken).ConfigureAwait(false) is { } stored
+                ? new JournalOffset(stored.Sum(offset => offset.Value))
+                : null;
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null; // the runner meets the same failure, and reports it
+        }
     }
 
     private void TakeRequest()

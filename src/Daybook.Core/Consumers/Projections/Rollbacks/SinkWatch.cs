@@ -27,16 +27,15 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink)
 
     /// <summary>Starts polling, unless it has started. One caller at a time.</summary>
     /// <param name="jobs">Runs the polling.</param>
-    /// <param name="runners">Lists the guarded runners, each with its state.</param>
-    public void Start(JobSupervisor jobs, Func<IEnumerable<(CheckpointGuard Guard, ProjectionState State)>> runners) => Job ??= jobs.Start(
+    /// <param name="runners">Lists the runners that have a guard.</param>
+    public void Start(JobSupervisor jobs, Func<IEnumerable<ProjectionRunner>> runners) => Job ??= jobs.Start(
         new("sink-watch") { First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval) },
         (_, stop) => StepAsync(runners, stop));
 
-    private async ValueTask<NextRun> StepAsync(
-        Func<IEnumerable<(CheckpointGuard Guard, ProjectionState State)>> runners, CancellationToken stop)
+    private async ValueTask<NextRun> StepAsync(Func<IEnumerable<ProjectionRunner>> runners, CancellationToken stop)
     {
         var (mayClaim, restarts) = (++_round % RoundsPerClaim == 0, false);
-        CheckpointGuard[] guards = [.. runners().Where(each => each.State != ProjectionState.Stopped).Select(each => each.Guard)];
+        CheckpointGuard[] guards = [.. runners().Where(each => each.Status.State != ProjectionState.Stopped).Select(each => each.Guard!)];
         try
         {
             if (!IsIdle(guards, _round) || mayClaim || _isFailing)
@@ -51,8 +50,8 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink)
         }
         finally
         {
-            foreach (var (guard, _) in restarts ? runners().Where(each => each.State == ProjectionState.Running) : [])
-                guard.Recheck(null);
+            foreach (var runner in restarts ? runners().Where(each => each.Status.State == ProjectionState.Running) : [])
+                runner.Guard!.Recheck(null);
         }
     }
 

@@ -9,29 +9,18 @@ namespace Daybook.Projections;
 /// The feed of one projection on a partition that another process owns. Its head passes a record only if, after that record was read, the
 /// same owner still has the partition and still does not run the version. So the checkpoint is never beyond the next takeover.
 /// </summary>
-internal sealed class StandInFeed
+internal sealed class StandInFeed(ProjectionHost host, string projection, LedgerFeed ledgers, VersionSampler sampler, JournalOffset end)
 {
     private const int MaxRecords = 8192;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(30);
     private static readonly TimeSpan s_longestIdle = TimeSpan.FromSeconds(5);
 
-    private readonly ProjectionHost _host;
-    private readonly string _projection;
-    private readonly LedgerFeed _ledgers;
-    private readonly VersionSampler _sampler;
-    private readonly Epoch _owner;
+    private readonly Epoch _owner = ledgers.Epoch;
 
-    private StandInFeed(ProjectionHost host, string projection, LedgerFeed ledgers, VersionSampler sampler, JournalOffset head)
-    {
-        _host = host;
-        (_projection, _ledgers, _sampler, _owner) = (projection, ledgers, sampler, ledgers.Epoch);
-        // One below the owner's epoch: that takes the checkpoint from every earlier owner, and loses it to this one's first claim.
-        Feed = new PartitionFeed(ledgers, new Epoch(_owner.Value - 1), head, host.Context.Scheduler);
-    }
-
-    /// <summary>What the runner reads.</summary>
-    public PartitionFeed Feed { get; }
+    /// <summary>What the runner reads. Its epoch is one below the owner's: that takes the checkpoint from every earlier owner, and loses it
+    /// to this one's first claim.</summary>
+    public PartitionFeed Feed { get; } = new(ledgers, new Epoch(ledgers.Epoch.Value - 1), end, host.Context.Scheduler);
 
     /// <returns>Null if the partition is not vacant.</returns>
     public static async ValueTask<StandInFeed?> OpenAsync(
@@ -65,19 +54,19 @@ internal sealed class StandInFeed
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stop, idle.Token);
         try
         {
-            return (await _ledgers.ReadAsync(Feed.Head, MaxRecords, waiting.Token).ConfigureAwait(false)).Next;
+            return (await ledgers.ReadAsync(Feed.Head, MaxRecords, waiting.Token).ConfigureAwait(false)).Next;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return (await _ledgers.RangeAsync(stop).ConfigureAwait(false)).End is var end && end > Feed.Head ? end : Feed.Head;
+            return (await ledgers.RangeAsync(stop).ConfigureAwait(false)).End is var end && end > Feed.Head ? end : Feed.Head;
         }
     }
 
     private async ValueTask<bool> IsVacantAsync(CancellationToken cancellationToken)
     {
-        await _ledgers.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var now = new JournalOwner(_ledgers.Manifest);
+        await ledgers.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        var now = new JournalOwner(ledgers.Manifest);
         return now.Epoch == _owner && Vacancies.IsVacant(
-            _host, _projection, _ledgers.Partition, now, await _sampler.NowAsync(cancellationToken).ConfigureAwait(false));
+            host, projection, ledgers.Partition, now, await sampler.NowAsync(cancellationToken).ConfigureAwait(false));
     }
 }

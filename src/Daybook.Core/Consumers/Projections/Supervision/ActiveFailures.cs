@@ -22,7 +22,7 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
 
     public event Action<RecordedEvent>? Skipped;
 
-    public ParkedRetries Retries { get; } = new(consumer, partition, run, run.Context.Book);
+    public ParkedRetries Retries { get; } = new(consumer, partition, run);
 
     /// <summary>The first in <see cref="ActiveFailure.Order"/> that no operator has resumed; null if there is none.</summary>
     public ActiveFailure? Worst

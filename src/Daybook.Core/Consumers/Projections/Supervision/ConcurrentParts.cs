@@ -10,23 +10,15 @@ namespace Daybook.Projections;
 /// caller takes every part that no helper has begun, so it never waits for a thread to become free.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The event has no wait handle, and a helper may still be setting it.")]
-internal sealed class ConcurrentParts : IThreadPoolWorkItem
+internal sealed class ConcurrentParts(int count, Action<int> run) : IThreadPoolWorkItem
 {
     private static int s_helpers;
 
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
     private readonly ManualResetEventSlim _ended = new();
-    private readonly ExceptionDispatchInfo?[] _errors;
-    private readonly Action<int> _run;
+    private readonly ExceptionDispatchInfo?[] _errors = new ExceptionDispatchInfo?[count];
     private int _taken;
-    private int _unfinished;
-
-    private ConcurrentParts(int count, Action<int> run)
-    {
-        _errors = new ExceptionDispatchInfo?[count];
-        _run = run;
-        _unfinished = count;
-    }
+    private int _unfinished = count;
 
     public static IPartRunner Runner { get; } = new OnSpareThreads();
 
@@ -64,7 +56,7 @@ internal sealed class ConcurrentParts : IThreadPoolWorkItem
         {
             try
             {
-                _run(part);
+                run(part);
             }
             catch (Exception error)
             {

@@ -16,7 +16,6 @@ internal sealed class RunnerJob : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly HostedBuild _build;
     private readonly BuildLead? _lead;
-    private readonly Func<RunnerSetup, BatchSource> _batchesOf;
     private readonly ConsumerPauses? _pauses; // null if it cannot be paused
     private readonly Random _random;
     private volatile ProjectionRunner _runner;
@@ -30,12 +29,10 @@ internal sealed class RunnerJob : IAsyncDisposable
     /// <param name="build">What it runs.</param>
     /// <param name="site">The partition whose owner runs it.</param>
     /// <param name="lead">Null unless it applies all partitions.</param>
-    /// <param name="batchesOf">Makes the batches of a runner.</param>
-    public RunnerJob(HostedBuild build, HostedPartition site, BuildLead? lead, Func<RunnerSetup, BatchSource> batchesOf)
+    public RunnerJob(HostedBuild build, HostedPartition site, BuildLead? lead)
     {
         _build = build;
         _lead = lead;
-        _batchesOf = batchesOf;
         _pauses = site.Feed is PartitionFeed && EventAudience.In(Context, build.Name).CanBePaused ? Context.Book?.Pauses : null;
         _random = Context.NewRandom();
         Site = site;
@@ -50,15 +47,15 @@ internal sealed class RunnerJob : IAsyncDisposable
     /// <inheritdoc cref="RunnerSetup.Order"/>
     public OrderReport? Order { get; }
 
-    /// <inheritdoc cref="ProjectionRunner.HasCaughtUp"/>
-    public bool HasCaughtUp => _hadCaughtUp || _runner.HasCaughtUp;
+    /// <inheritdoc cref="RunnerSetup.HasCaughtUp"/>
+    public bool HasCaughtUp => _hadCaughtUp || _runner.Setup.HasCaughtUp;
 
     /// <summary>Whether it has not yet restored what readers saw before the sink lost it.</summary>
     public bool IsRefilling =>
         (Site.Number < _build.ReplacedAt && !HasCaughtUp) || (_runner is var runner && runner.Status.Checkpoint < runner.Guard?.Highest);
 
     /// <summary>The status on each partition whose events it applies.</summary>
-    public IEnumerable<ProjectionStatus> Statuses => _runner.Statuses.Select(Describe);
+    public IEnumerable<ProjectionStatus> Statuses => _runner.Source.Statuses.Select(Describe);
 
     /// <summary>Whether the caller is a projection's own code, which would wait for itself if it waited for a read model.</summary>
     public static bool IsInsideProjection => Job.Current?.Options.Name is ProjectionJob or StandInJob;
@@ -75,7 +72,7 @@ internal sealed class RunnerJob : IAsyncDisposable
         StuckAfter = TimeSpan.FromTicks(Math.Max(TimeSpan.TicksPerMinute, options.OverdueAfter.Ticks)),
     };
 
-    public ProjectionStatus StatusOn(PartitionId partition) => Describe(_runner.Merged?.StatusOf(partition) ?? _runner.Status);
+    public ProjectionStatus StatusOn(PartitionId partition) => Describe(_runner.Source.StatusOn(partition));
 
     /// <summary>Starts the job, unless it has started. It leaves the list with the ownership: a former owner's runner has no work, even
     /// if it is parked.</summary>
@@ -121,8 +118,9 @@ internal sealed class RunnerJob : IAsyncDisposable
     /// <inheritdoc cref="IProjections.AcceptIncompleteAsync"/>
     public async ValueTask AcceptIncompleteAsync(CancellationToken cancellationToken)
     {
-        await _runner.Completeness!.AcceptAsync(cancellationToken).ConfigureAwait(false);
-        _runner.ResumeAfterTruncation();
+        await _runner.Setup.Completeness!.AcceptAsync(cancellationToken).ConfigureAwait(false);
+        if (_runner.Source.Status is { Published.Code: ErrorCode.Truncated } parked)
+            parked.Failures.TryResume(null);
     }
 
     /// <summary>Ends the runner, or abandons it if its code does not return. It cannot write once a later owner has claimed the
@@ -244,14 +242,17 @@ internal sealed class RunnerJob : IAsyncDisposable
     {
         var build = Build;
         var isWatched = build.Feed is null && build.Writer is not SideEffect;
-        return new(_batchesOf(new RunnerSetup(build, Site.Id, Context, _random)
+        var setup = new RunnerSetup(build, Site, Context, _random)
         {
             Lead = _lead,
             Guard = isWatched ? Site.GuardOf(build.Writer, _lead is not null) : null,
             Completeness = isWatched ? Site.CompletenessOf(build.Writer, _lead is not null) : null,
             Order = Order,
             BeforeClaim = BeforeClaimAsync,
-            Pause = _pauses?.WhyPaused(_build.Name) is { } reason ? new RunnerPause(reason, Site.Journal) : null,
-        }));
+            Pause = _pauses?.WhyPaused(_build.Name),
+        };
+        return new(_lead is not null ? new OrderedBatches(setup, _build.Order!)
+            : build.Writer is SideEffect effect ? new EffectBatches(setup, effect)
+            : new PartitionBatches(setup));
     }
 }

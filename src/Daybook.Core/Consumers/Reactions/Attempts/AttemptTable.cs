@@ -8,7 +8,7 @@ namespace Daybook.Reactions;
 /// The <see cref="AttemptsState"/> of a run in memory, and its writes. Deliveries matter more than their counts, so a failure of the
 /// coordinator does not stop them. Safe for many threads.
 /// </summary>
-internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
+internal sealed class AttemptTable(AttemptScope run)
 {
     /// <summary>The failures of so many events are kept. There is always room for those that have ended a process.</summary>
     private const int MostFailing = 64;
@@ -19,14 +19,12 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
     private readonly Lock _lock = new();
     private readonly AsyncLock _turn = new(run.Context.Scheduler);
     private readonly Dictionary<string, EventAttempts> _events = new(StringComparer.Ordinal);
+    private readonly BookProgress? _book = run.Context.Book; // outside a book, the table is only in memory
     private volatile bool _isLoaded;
     private bool _isMarked;
     private bool _isSaveDue;
     private long _changes;
     private long _saved;
-
-    /// <summary>Outside a book, the table is only in memory.</summary>
-    public bool IsStored => book is not null;
 
     /// <summary>Whether the last owner's process ended while it delivered suspects. Known after <see cref="LoadOnceAsync"/>.</summary>
     public bool WasMarked { get; private set; }
@@ -52,10 +50,10 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
     /// <summary>Adds what earlier owners have recorded.</summary>
     public async ValueTask LoadOnceAsync()
     {
-        if (_isLoaded || book is null)
+        if (_isLoaded || _book is null)
             return;
         using var turn = await _turn.EnterAsync(run.Ending()).ConfigureAwait(false);
-        await book.TryAsync(() => LoadAsync(run.Ending()), run.Ending()).ConfigureAwait(false);
+        await _book.TryAsync(() => LoadAsync(run.Ending()), run.Ending()).ConfigureAwait(false);
     }
 
     /// <summary>The attempts at an event; null for none.</summary>
@@ -115,22 +113,22 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
     {
         Mark(false);
         Land(null);
-        return book is null ? default : new(book.BrieflyAsync(SaveAsync(CancellationToken.None).AsTask()));
+        return _book is null ? default : new(_book.BrieflyAsync(SaveAsync(CancellationToken.None).AsTask()));
     }
 
     /// <summary>Writes the changes so far. Callers that wait together share a write. Never throws.</summary>
     public async ValueTask SaveAsync(CancellationToken cancellationToken)
     {
-        if (!IsSaved && IsStored)
-            await book!.TryAsync(() => WriteAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+        if (!IsSaved && _book is not null)
+            await _book.TryAsync(() => WriteAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Writes in the background, at most once a second.</summary>
     public void SaveSoon()
     {
-        if (!IsStored || Interlocked.Exchange(ref _isSaveDue, true))
+        if (_book is null || Interlocked.Exchange(ref _isSaveDue, true))
             return;
-        var options = new JobOptions("attempts") { Instance = run.Key, Backoff = new(s_pause, s_pause), LogFailure = book!.LogFailure };
+        var options = new JobOptions("attempts") { Instance = run.Key, Backoff = new(s_pause, s_pause), LogFailure = _book.LogFailure };
         run.Context.Jobs.Start(options, SaveStepAsync, run.Ending());
     }
 
@@ -149,7 +147,7 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
     {
         if (_isLoaded)
             return;
-        var state = AttemptsState.TryParse(await book!.Storage.Coordinator.ReadAsync(run.Key, cancellationToken).ConfigureAwait(false));
+        var state = AttemptsState.TryParse(await _book!.Storage.Coordinator.ReadAsync(run.Key, cancellationToken).ConfigureAwait(false));
         var handled = run.Checkpoint().Value;
         lock (_lock)
         {
@@ -172,7 +170,7 @@ internal sealed class AttemptTable(AttemptScope run, BookProgress? book)
             List<EventAttempts> events = [.. _events.Values.OrderBy(each => each.Offset).TakeLast(MostStored)];
             (state, changes) = (new AttemptsState { Epoch = run.Epoch.Value, IsMarked = _isMarked, Events = events }, _changes);
         }
-        await state.WriteAsync(book!.Storage.Coordinator, run.Key, cancellationToken).ConfigureAwait(false);
+        await state.WriteAsync(_book!.Storage.Coordinator, run.Key, cancellationToken).ConfigureAwait(false);
         lock (_lock)
             _saved = changes;
     }

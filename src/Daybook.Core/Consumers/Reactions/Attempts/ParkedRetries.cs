@@ -17,7 +17,7 @@ internal sealed record ParkingSpot(JournalOffset Offset, string Key)
 /// Schedules the retries of <see cref="ProjectionOptions.RetriesAfterParking"/> for one run of a consumer. Each retry is recorded in the
 /// book before it is made, so the next owner continues the schedule, and ends it if the process died during a retry. Safe for many threads.
 /// </summary>
-internal sealed partial class ParkedRetries(ProjectionId consumer, PartitionId partition, AttemptScope run, BookProgress? book)
+internal sealed partial class ParkedRetries(ProjectionId consumer, PartitionId partition, AttemptScope run)
 {
     private const int Growth = 4;
 
@@ -26,7 +26,7 @@ internal sealed partial class ParkedRetries(ProjectionId consumer, PartitionId p
     /// <summary>An owner that finds an older count starts again: the consumer has probably recovered in between.</summary>
     private static readonly TimeSpan s_memory = TimeSpan.FromDays(7);
 
-    private readonly AttemptTable _table = new(run with { Key = $"{run.Key}.parked" }, book);
+    private readonly AttemptTable _table = new(run with { Key = $"{run.Key}.parked" });
 
     private ProjectionOptions Options => run.Context.Options;
 
@@ -38,7 +38,7 @@ internal sealed partial class ParkedRetries(ProjectionId consumer, PartitionId p
     /// <param name="resumed">Ends the wait.</param>
     /// <param name="isAllowedIn">Whether the consumer's own limits allow a retry after a delay; null if it has none.</param>
     /// <returns>False if there is no further retry, the consumer was resumed, or the run ends.</returns>
-    public async ValueTask<bool> WaitAsync(ParkingSpot spot, Exception? error, Task resumed, Func<TimeSpan, bool>? isAllowedIn = null)
+    public async ValueTask<bool> WaitAsync(ParkingSpot spot, Exception? error, Task resumed, Func<TimeSpan, bool>? isAllowedIn)
     {
         if (Options.RetriesAfterParking == 0 || NeedsRepair(error))
             return false;

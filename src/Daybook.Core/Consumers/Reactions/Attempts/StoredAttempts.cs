@@ -11,12 +11,10 @@ namespace Daybook.Reactions;
 internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
-    private readonly AttemptTable _table = new(run.Status.Attempts, book);
+    private readonly AttemptTable _table = new(run.Status.Attempts);
     private readonly SuspectEvents _events = new(run.Feed.TakenOverAt, run.Context.Time);
     private int _suspects;
     private bool _hasPassedSuspects;
-
-    private bool IsInTime => _events.IsInTime;
 
     /// <summary>Whether the event may have ended an earlier process. The reaction's code must then get it only in a watched attempt.
     /// Otherwise the record is marked, because asking whether the event concerns the reaction may end this process.</summary>
@@ -24,7 +22,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     {
         if (!IsInherited(recorded))
             return false;
-        if (await FindAsync(recorded).ConfigureAwait(false) is { Crashes: > 0 } || (_table.WasMarked && IsInTime))
+        if (await FindAsync(recorded).ConfigureAwait(false) is { Crashes: > 0 } || (_table.WasMarked && _events.IsInTime))
             return true;
         lock (_lock)
         {
@@ -57,7 +55,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     }
 
     /// <summary>Whether the next attempt must go through <see cref="WatchAsync"/>.</summary>
-    public bool IsWatched(Delivery delivery) => delivery.Crashes > 0 || (delivery.IsSuspect && _table.WasMarked && IsInTime);
+    public bool IsWatched(Delivery delivery) => delivery.Crashes > 0 || (delivery.IsSuspect && _table.WasMarked && _events.IsInTime);
 
     /// <summary>Makes an attempt that counts even if the process ends during it.</summary>
     public async ValueTask WatchAsync(RecordedEvent recorded, Delivery delivery, Func<ValueTask> call)
@@ -112,7 +110,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
     {
         lock (_lock)
         {
-            if (_hasPassedSuspects || _suspects > 0 || (watermark < run.Feed.TakenOverAt && IsInTime))
+            if (_hasPassedSuspects || _suspects > 0 || (watermark < run.Feed.TakenOverAt && _events.IsInTime))
                 return;
             _hasPassedSuspects = true;
         }
@@ -128,7 +126,7 @@ internal sealed class StoredAttempts(EffectRun run, BookProgress book) : IAsyncD
         return _table.IsEmpty ? null : _table.Find(AttemptRecord.KeyOf(recorded));
     }
 
-    private bool IsInherited(RecordedEvent recorded) => recorded.Position.Offset < run.Feed.TakenOverAt && _table.IsStored;
+    private bool IsInherited(RecordedEvent recorded) => recorded.Position.Offset < run.Feed.TakenOverAt;
 
     private ValueTask SaveAsync(RecordedEvent recorded, Delivery delivery, bool isInFlight)
     {
