@@ -2,7 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Daybook.Repository.Tests;
 
-/// <summary>Holds Core to the diagram of its areas in docs/internals/architecture.md.</summary>
+/// <summary>Holds Core to the diagram of its areas in docs/internals/architecture.md, and to the table of the folders of consumers.
+/// </summary>
 [Integration]
 public sealed partial class AreaTests
 {
@@ -10,6 +11,10 @@ public sealed partial class AreaTests
 
     private static readonly ILookup<string, string> Arrows = Arrow().Matches(Repository.Read("docs/internals/architecture.md"))
         .ToLookup(arrow => arrow.Groups["from"].Value, arrow => arrow.Groups["to"].Value);
+
+    /// <summary>From the top down. The files next to the folders come last.</summary>
+    private static readonly List<string> ConsumerFolders =
+        [.. ConsumerRow().Matches(Repository.Read("docs/internals/architecture.md")).Select(row => row.Groups["folder"].Value), "."];
 
     public static TheoryData<string> Features =>
         [.. Repository.Files($"{Core}/Features/Optional", ".cs").Select(file => file.Split('/')[4]).Distinct()];
@@ -33,6 +38,19 @@ public sealed partial class AreaTests
             "The diagram in docs/internals/architecture.md does not allow these uses. " +
             "Move the type down, or attach the feature at a named point.");
     }
+
+    [Fact]
+    public void The_table_shows_exactly_the_folders_of_Consumers() =>
+        Assert.Equal(FolderUses.Of($"{Core}/Consumers").Keys.Order(), ConsumerFolders.Order());
+
+    [Fact]
+    public void A_folder_of_Consumers_uses_only_those_below_it() => Repository.ExpectNone(
+        from folder in FolderUses.Of($"{Core}/Consumers")
+        from use in folder.Value
+        where ConsumerFolders.IndexOf(use.Key) < ConsumerFolders.IndexOf(folder.Key)
+        select $"{folder.Key} → {use.Key}: {use.Value}",
+        "The table in docs/internals/architecture.md does not allow these uses. Move the type down or its user up, " +
+        "or let the lower folder declare an interface, as Projections does with ISideEffect.");
 
     [Fact]
     public void The_engine_knows_nothing_about_personal_data()
@@ -82,4 +100,7 @@ public sealed partial class AreaTests
 
     [GeneratedRegex(@"^ +(?<from>\w+) --> (?<to>\w+)\r?$", RegexOptions.Multiline)]
     private static partial Regex Arrow();
+
+    [GeneratedRegex(@"^\| `Consumers/(?<folder>\w+)` \|", RegexOptions.Multiline)]
+    private static partial Regex ConsumerRow();
 }

@@ -1,3 +1,4 @@
+using Daybook.Core.Consumers;
 using Daybook.Jobs;
 
 namespace Daybook.Reactions;
@@ -13,14 +14,10 @@ internal sealed class ParkedEventsWatch(LetterContext context)
     private volatile string? _reason;
     private Job? _job;
 
-    public static string Describe(IEnumerable<(string Subscription, int Count)> parked) =>
-        $"Parked events: {string.Join(", ", parked.Select(each => $"{each.Count} of subscription '{each.Subscription}'"))}. " +
-        "List them with IEventStore.ParkedAsync, then replay or drop them.";
-
     public void Observe(ListedLetters letters)
     {
         var parked = letters.ParkedIn(context.Router.Owns).OrderBy(each => each.Subscription, StringComparer.Ordinal).ToList();
-        var reason = parked.Count == 0 ? null : Describe(parked.Take(MostNamed));
+        var reason = parked.Count == 0 ? null : ParkedEvents.Describe(parked.Take(MostNamed));
         if (reason == _reason)
             return;
         _reason = reason;

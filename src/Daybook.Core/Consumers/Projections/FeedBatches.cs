@@ -35,10 +35,10 @@ internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed) : BatchS
     protected DecodedBatch Last { get; private set; } = DecodedBatch.Nothing;
 
     /// <summary>The first record that was neither applied nor passed over.</summary>
-    protected JournalOffset Next
+    public JournalOffset Next
     {
         get => new(Volatile.Read(ref _next));
-        set => Volatile.Write(ref _next, value.Value);
+        protected set => Volatile.Write(ref _next, value.Value);
     }
 
     protected EventAudience Audience { get; init; } = setup.Audience;

@@ -1,9 +1,8 @@
 using Daybook.Projections;
-using Daybook.Scheduling;
 
 namespace Daybook.Reactions;
 
-/// <summary>The ranges and defaults of what a reaction declares.</summary>
+/// <summary>The ranges of what a reaction declares.</summary>
 internal static class ReactionSettings
 {
     private static readonly TimeSpan s_shortestDelay = TimeSpan.FromMilliseconds(2);
@@ -26,13 +25,6 @@ internal static class ReactionSettings
         };
         if (fault is not null)
             throw new DaybookException(ErrorCode.InvalidArgument, $"{reaction.Label}: {fault}.");
-    }
-
-    /// <summary>The delays of a policy; those that it does not set come from the options.</summary>
-    public static Backoff DelaysOf(RetryPolicy policy, ProjectionOptions options)
-    {
-        var first = policy.FirstDelay ?? options.FirstRetryDelay;
-        return new Backoff(first, policy.MaxDelay ?? (first > options.MaxRetryDelay ? first : options.MaxRetryDelay));
     }
 
     private static bool IsOutOfRange(TimeSpan? delay) => delay < s_shortestDelay || delay > s_longestDelay;

@@ -42,6 +42,8 @@ internal sealed class RegisteredReaction : SideEffect
     /// <summary>Until then the reaction waits.</summary>
     public override void Bind(IReactingBook book) => Caller.Bind(book);
 
+    public override BatchSource BatchesOf(RunnerSetup setup) => new ReactionBatches(setup, this);
+
     public override PartitionEffect On(EffectRun run) =>
         new ReactionWindow(run, new Deliverer(run, Caller, _policy, SlotsOf(run.Feed.Partition, run.Feed.Epoch)), _concurrency);
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -11,48 +12,43 @@ namespace Daybook.Reactions;
 /// The batches of a side effect on one partition. Applying a batch hands it over, so the runner's checkpoint only says where to read.
 /// The run's <see cref="EffectProgress"/> says what is finished.
 /// </summary>
-internal sealed class EffectBatches : FeedBatches, IEffectCursor
+internal class EffectBatches : FeedBatches
 {
-    private readonly EffectRun _run;
-    private readonly PartitionEffect _effect;
     private bool _hasBegun;
     private volatile StrongBox<int>? _skippedAtPause; // set once a paused run has started
-    private EffectTurns? _turns;
-    private CommandTurns? _commands;
-    private RewindableRun? _rewindable;
 
     public EffectBatches(RunnerSetup setup, SideEffect effect)
         : base(setup, setup.Site.Feed)
     {
-        _run = new EffectRun(effect, setup, new RunnerStatus(this, Feed, AttemptsState.KeyOf(effect.Id.Name, Feed.Partition)));
-        _effect = effect.On(_run);
+        Run = new EffectRun(effect, setup, new RunnerStatus(this, Feed, AttemptsState.KeyOf(effect.Id.Name, Feed.Partition)));
+        Effect = effect.On(Run);
         Audience = Audience with { SkipsHistory = effect.Start == ReactionStart.Now };
         Limit = (effect.BatchRecords, effect.BatchParts);
         Journals = setup.Site.Incomplete is null ? null : setup.Context.Site.Index().Owners;
-        if (Journals is not null && IsReactionInOrder)
-            Audience = Audience.InOrderOf(Journals.Map.Count);
     }
 
-    /// <summary>The other partitions; null outside a book.</summary>
-    private IPartitionClient? Journals { get; }
+    public override RunnerStatus Status => Run.Status;
 
-    public override RunnerStatus Status => _run.Status;
-
-    public override long Behind => Feed.Head.Value - _run.Progress.Checkpoint.Value;
+    public override long Behind => Feed.Head.Value - Run.Progress.Checkpoint.Value;
 
     public override (JournalOffset Checkpoint, int Skipped)? Finished =>
-        _skippedAtPause is { } skipped ? (PausedAt, skipped.Value) : _run.Progress.Finished;
+        _skippedAtPause is { } skipped ? (PausedAt, skipped.Value) : Run.Progress.Finished;
 
-    JournalOffset IEffectCursor.Next => Next;
+    protected EffectRun Run { get; }
 
-    private bool IsReactionInOrder => _run.Effect.InOrder && _effect is ReactionWindow;
+    protected PartitionEffect Effect { get; }
 
-    private ProjectionOrder View =>
-        IsReactionInOrder ? ProjectionOrder.ByCommand : ProjectionOrder.ByRecord;
+    /// <summary>The other partitions; null outside a book.</summary>
+    protected IPartitionClient? Journals { get; }
 
-    private JournalOffset PausedAt => _run.Progress.Stored.InBook?.Current.Next ?? _run.Progress.Stored.InSink;
+    /// <summary>Null unless it runs in order in a book. Set before the first step.</summary>
+    protected EffectTurns? Turns { get; private set; }
 
-    private bool IsOff => _run.Context.Book?.Switch is { IsOff: true };
+    private bool IsReaction => Run.Effect.Kind == ConsumerKind.Reaction;
+
+    private JournalOffset PausedAt => Run.Progress.Stored.InBook?.Current.Next ?? Run.Progress.Stored.InSink;
+
+    private bool IsOff => Run.Context.Book?.Switch is { IsOff: true };
 
     public override string? ActivityOf(RunnerAct act) =>
         IsOff ? null
@@ -61,20 +57,20 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
         : null;
 
     public override ProjectionStatus Describe(ProjectionStatus status) =>
-        Explain(_run.Effect.InOrder ? status with { Order = View } : status);
+        Explain(Run.Effect.InOrder ? status with { Order = IsReaction ? ProjectionOrder.ByCommand : ProjectionOrder.ByRecord } : status);
 
     private ProjectionStatus Explain(ProjectionStatus status) => status.State switch
     {
-        ProjectionState.Retrying or ProjectionState.Parked when _effect.Remark is { } remark =>
+        ProjectionState.Retrying or ProjectionState.Parked when Effect.Remark is { } remark =>
             status with { Error = $"{status.Error} ({remark})" },
         ProjectionState.Starting when IsOff =>
-            status with { Checkpoint = _run.Progress.Stored.InSink, Error = SideEffectSwitch.Reason, IsOff = true, IsOverdue = false },
-        ProjectionState.CatchingUp or ProjectionState.Running when _effect.Trouble is var (reason, lasting) => status with
+            status with { Checkpoint = Run.Progress.Stored.InSink, Error = SideEffectSwitch.Reason, IsOff = true, IsOverdue = false },
+        ProjectionState.CatchingUp or ProjectionState.Running when Effect.Trouble is var (reason, lasting) => status with
         {
             State = ProjectionState.Retrying,
             Error = reason,
             Code = ErrorCode.Unavailable,
-            IsOverdue = _run.Context.IsOverdue(lasting),
+            IsOverdue = Run.Context.IsOverdue(lasting),
         },
         _ => status,
     };
@@ -86,65 +82,60 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Setup.Ending = ending.Token;
-        if (_run.Effect.InOrder && Journals is not null)
-            _turns = _run.Effect.Turns[Feed.Partition] = new EffectTurns(_run, Journals);
-        _run.Failures.Changed += () =>
+        if (Run.Effect.InOrder && Journals is not null)
+            Turns = Run.Effect.Turns[Feed.Partition] = new EffectTurns(Run, Journals);
+        Run.Failures.Changed += () =>
         {
-            if (_run.Failures.Worst?.State == ProjectionState.Stopped)
-                _run.Context.Scheduler.Interrupt(ending);
+            if (Run.Failures.Worst?.State == ProjectionState.Stopped)
+                Run.Context.Scheduler.Interrupt(ending);
         };
         if (Feed is PartitionFeed owned)
-            _run.Job.Attach(WatchOwnerAsync(owned));
+            Run.Job.Attach(WatchOwnerAsync(owned));
         try
         {
             await steps(ending.Token).ConfigureAwait(false);
         }
         finally
         {
-            await _run.Context.Scheduler.CancelAsync(ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Run.Context.Scheduler.CancelAsync(ending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
     {
-        var (stored, checkpoint) = (_run.Progress.Stored, await _run.Progress.Stored.ClaimAsync(stop).ConfigureAwait(false));
+        var (stored, checkpoint) = (Run.Progress.Stored, await Run.Progress.Stored.ClaimAsync(stop).ConfigureAwait(false));
         NoteStart(null); // the rest may wait for the book
-        await _effect.PrepareAsync(stop).ConfigureAwait(false);
-        _run.Effect.NoteStarted(Feed.Partition);
+        await Effect.PrepareAsync(stop).ConfigureAwait(false);
+        Run.Effect.NoteStarted(Feed.Partition);
         if (Setup.Pause is not null)
             return await StartPausedAsync(checkpoint, stop).ConfigureAwait(false);
-        OfferRewinds();
-        if (_run.Context.Book?.Switch is { } held)
+        NoteClaimed();
+        if (Run.Context.Book?.Switch is { } held)
             await held.WaitUntilOnAsync(stop).ConfigureAwait(false);
         Status.Refresh(); // it may have been off
         if (!_hasBegun)
         {
             await stored.CheckAsync(checkpoint, stop).ConfigureAwait(false);
-            checkpoint = _run.Context.Book?.Recovery()?.Pass(Feed, _run.Effect.Id, checkpoint) ?? checkpoint;
-            checkpoint = await Substitutes.PassAsync(_run, checkpoint, stop).ConfigureAwait(false);
-            _run.Progress.Begin(checkpoint, await stored.SkippedAsync(stop).ConfigureAwait(false));
+            checkpoint = Run.Context.Book?.Recovery()?.Pass(Feed, Run.Effect.Id, checkpoint) ?? checkpoint;
+            checkpoint = await Substitutes.PassAsync(Run, checkpoint, stop).ConfigureAwait(false);
+            Run.Progress.Begin(checkpoint, await stored.SkippedAsync(stop).ConfigureAwait(false));
             _hasBegun = true;
         }
-        Next = await _effect.ResumeAsync(stop).ConfigureAwait(false);
-        if (_turns is { Requests: null } && Journals!.Map.Count > 1 && _effect is ReactionWindow window && Feed is PartitionFeed owned)
-        {
-            _turns.Requests = new BranchRequests(_run, new CommitSearch(_run, owned, Journals));
-            _commands = new CommandTurns(_run, owned, _turns, this, new EarlyBranches(_run, this, window));
-        }
+        Next = await Effect.ResumeAsync(stop).ConfigureAwait(false);
         return new RunnerInput.Started(new OffsetCheckpoint(Next), Next >= Feed.Head);
     }
 
     public override void NoteStart(Exception? failure)
     {
-        _run.Context.Claims?.Tried(_run.Effect.Id, _run.Effect.Checkpoints is not null, failure);
-        if (failure is not null && (_run.Progress.Stored.InBook is not null || ProjectionFailures.Of(failure) != FailureKind.Retry))
-            _run.Effect.NoteStarted(Feed.Partition); // its status shows the failure
+        Run.Context.Claims?.Tried(Run.Effect.Id, Run.Effect.Checkpoints is not null, failure);
+        if (failure is not null && (Run.Progress.Stored.InBook is not null || ProjectionFailures.Of(failure) != FailureKind.Retry))
+            Run.Effect.NoteStarted(Feed.Partition); // its status shows the failure
     }
 
     /// <summary>Starts again if effects were lost.</summary>
     public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop)
     {
-        var loss = _effect.Loss;
+        var loss = Effect.Loss;
         using var either = loss.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(loss, stop) : null;
         try
         {
@@ -159,83 +150,62 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
 
     public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
     {
-        if (_commands is not null)
-            await _commands.TakeAsync(Last.Events, until.Sum, stop).ConfigureAwait(false);
-        else if (_turns is null)
-            await HandOverAsync(BatchDecoder.Before(Last.Events, until.Sum), until.Sum, stop).ConfigureAwait(false);
-        while (_turns is not null && Next < until.Sum)
-            await TakeTurnAsync(_turns, until.Sum, stop).ConfigureAwait(false);
+        await TakeAsync(until.Sum, stop).ConfigureAwait(false);
         MoveTo(until.Sum);
         return new RunnerInput.Applied();
     }
 
     public override async ValueTask EndAsync()
     {
-        if (_rewindable is not null)
-            await _rewindable.EndAsync().ConfigureAwait(false);
         await base.EndAsync().ConfigureAwait(false);
-        await _effect.DisposeAsync().ConfigureAwait(false);
-        await _run.Progress.EndAsync().ConfigureAwait(false);
+        await Effect.DisposeAsync().ConfigureAwait(false);
+        await Run.Progress.EndAsync().ConfigureAwait(false);
     }
 
-    public override void Close() => _run.Effect.NoteStarted(Feed.Partition);
+    public override void Close() => Run.Effect.NoteStarted(Feed.Partition);
 
-    public async ValueTask<List<ProjectedEvent>> ReadRecordAsync(JournalOffset offset, CancellationToken stop)
-    {
-        if (offset < Last.Next && Last.Poison is null)
-            return Last.Events[BatchDecoder.CountBefore(Last.Events, offset)..BatchDecoder.CountBefore(Last.Events, offset.Plus(1))];
-        var skipped = new HashSet<(StreamId, StreamVersion)>();
-        while (true)
-        {
-            var decoded = await FetchRecordAsync(offset, each => skipped.Contains((each.Stream, each.Version)), stop).ConfigureAwait(false);
-            if (decoded.Poison is null)
-            {
-                if (_run.Failures.Clear(_commands!, offset.Plus(1)))
-                    _run.Changed();
-                return decoded.Events;
-            }
-            var failure = _run.Failures.Add(_commands!, decoded.Poison, offset);
-            if (await _run.Failures.WaitAsync(failure).ConfigureAwait(false) == Resumption.Skipped)
-                skipped.Add((failure.Recorded!.Stream, failure.Recorded.Version));
-        }
-    }
-
+    /// <summary>Hands over the records before an offset. In order, it returns when their events are handled and that is stored.</summary>
     public async ValueTask HandOverAsync(IReadOnlyList<ProjectedEvent> events, JournalOffset next, CancellationToken stop)
     {
         var batch = new ProjectionBatch(Feed.Partition, Epoch, Next, next, events);
-        await ConsumerThreads.CallAsync(_run.Context.Scheduler, () => _effect.TakeAsync(batch, stop)).ConfigureAwait(false);
+        await ConsumerThreads.CallAsync(Run.Context.Scheduler, () => Effect.TakeAsync(batch, stop)).ConfigureAwait(false);
         Next = next;
     }
+
+    /// <summary>Hands over the last batch up to an offset.</summary>
+    protected virtual ValueTask TakeAsync(JournalOffset until, CancellationToken stop) =>
+        Turns is null ? HandOverAsync(BatchDecoder.Before(Last.Events, until), until, stop) : TakeTurnsAsync(Turns, until, stop);
+
+    /// <summary>Called after each start, once its progress is known.</summary>
+    protected virtual void NoteClaimed() { }
 
     /// <summary>A paused run does not begin its side effect, so an outlet leaves its broker alone.</summary>
     private async ValueTask<RunnerInput> StartPausedAsync(JournalOffset checkpoint, CancellationToken stop)
     {
-        var stored = _run.Progress.Stored;
+        var stored = Run.Progress.Stored;
         await stored.CheckAsync(checkpoint, stop).ConfigureAwait(false);
-        if (_effect is ReactionWindow) // where the sink is ahead of an outlet's record, only its broker can tell what was published
+        if (IsReaction) // where the sink is ahead of an outlet's record, only its broker can tell what was published
             stored.InBook?.Advance(checkpoint, hasEffect: true);
         _skippedAtPause = new(await stored.SkippedAsync(stop).ConfigureAwait(false));
-        OfferRewinds();
+        NoteClaimed();
         return new RunnerInput.Started(new OffsetCheckpoint(checkpoint), IsAtEnd: false);
     }
 
-    private void OfferRewinds()
-    {
-        if (_run.Effect is RegisteredReaction { InBook: not null } && Feed is PartitionFeed owned && Journals is not null)
-            (_rewindable ??= new(_run, owned, Journals, Audience, Setup.Pause is not null)).Begin();
-    }
-
-    /// <summary>Hands over the events up to the next one of another partition. The call returns when they are finished.</summary>
-    private async ValueTask TakeTurnAsync(EffectTurns turns, JournalOffset until, CancellationToken stop)
+    /// <summary>Each turn hands over the events up to the next one of another partition, and ends when they are finished.</summary>
+    private async ValueTask TakeTurnsAsync(EffectTurns turns, JournalOffset until, CancellationToken stop)
     {
         var events = Last.Events;
-        var (first, end) = (BatchDecoder.CountBefore(events, Next), BatchDecoder.CountBefore(events, until));
-        SequenceNumber through;
-        using (Job.SuspendWatch()) // the partition whose turn it is reports what is stuck
-            through = first < end ? await turns.WaitAsync(events[first].Recorded.Sequence, stop).ConfigureAwait(false) : default;
-        var later = events.FindIndex(first, end - first, each => each.Recorded.Sequence > through);
-        await HandOverAsync(events[first..(later < 0 ? end : later)], later < 0 ? until : events[later].Recorded.Position.Offset, stop)
-            .ConfigureAwait(false);
+        var end = BatchDecoder.CountBefore(events, until);
+        while (Next < until)
+        {
+            var first = BatchDecoder.CountBefore(events, Next);
+            SequenceNumber through;
+            using (Job.SuspendWatch()) // the partition whose turn it is reports what is stuck
+                through = first < end ? await turns.WaitAsync(events[first].Recorded.Sequence, stop).ConfigureAwait(false) : default;
+            var later = events.FindIndex(first, end - first, each => each.Recorded.Sequence > through);
+            await HandOverAsync(events[first..(later < 0 ? end : later)], later < 0 ? until : events[later].Recorded.Position.Offset, stop)
+                .ConfigureAwait(false);
+        }
     }
 
     /// <summary>A run that waits for a retry or an operator reads nothing, and would not notice that the owner is gone.</summary>
@@ -243,9 +213,9 @@ internal sealed class EffectBatches : FeedBatches, IEffectCursor
     {
         try
         {
-            await owned.StoppedAsync(_run.Ending).ConfigureAwait(false);
-            if (_run.Failures.Worst?.State != ProjectionState.Stopped)
-                await _run.Failures.WaitAsync(_run.Failures.Add(this, owned.Stopped!, _run.Progress.Checkpoint)).ConfigureAwait(false);
+            await owned.StoppedAsync(Run.Ending).ConfigureAwait(false);
+            if (Run.Failures.Worst?.State != ProjectionState.Stopped)
+                await Run.Failures.WaitAsync(Run.Failures.Add(this, owned.Stopped!, Run.Progress.Checkpoint)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

@@ -12,12 +12,14 @@ namespace Daybook.Reactions;
 /// <param name="start">Where it starts while it has no progress.</param>
 /// <param name="checkpoints">Its progress in the sink; null if every owner starts at its takeover.</param>
 /// <param name="scheduler">Runs those who wait for its start.</param>
-internal abstract partial class SideEffect(ProjectionId id, ReactionStart start, ICheckpoints? checkpoints, Scheduler scheduler)
+internal abstract class SideEffect(ProjectionId id, ReactionStart start, ICheckpoints? checkpoints, Scheduler scheduler) : ISideEffect
 {
     private readonly ConcurrentDictionary<PartitionId, bool> _started = new();
     private readonly Signal _changed = new(scheduler);
 
     public ProjectionId Id => id;
+
+    ProjectionId IProjectionWriter.Projection => id;
 
     public ReactionStart Start => start;
 
@@ -31,7 +33,6 @@ internal abstract partial class SideEffect(ProjectionId id, ReactionStart start,
 
     public abstract ConsumerKind Kind { get; }
 
-    /// <summary>The name of its runners' jobs.</summary>
     public virtual string JobName => Kind.Name;
 
     /// <summary>How many records it reads at a time.</summary>
@@ -48,8 +49,9 @@ internal abstract partial class SideEffect(ProjectionId id, ReactionStart start,
 
     public ILogger Logger { get; set; } = NullLogger.Instance;
 
-    /// <summary>The name without its prefix.</summary>
     public string Name { get; } = id.Name[ProjectionId.ReactionPrefix.Length..];
+
+    public virtual BatchSource BatchesOf(RunnerSetup setup) => new EffectBatches(setup, this);
 
     /// <summary>Creates its part of a run. Does no I/O.</summary>
     public abstract PartitionEffect On(EffectRun run);

@@ -11,6 +11,11 @@ internal sealed class ParkedEvents(SubscriptionRecord record, IPartitionClient p
     /// <summary>How many seconds a replay waits for room in the record.</summary>
     private const int Patience = 30;
 
+    /// <summary>The reason of a job that parked events block.</summary>
+    public static string Describe(IEnumerable<(string Subscription, int Count)> parked) =>
+        $"Parked events: {string.Join(", ", parked.Select(each => $"{each.Count} of subscription '{each.Subscription}'"))}. " +
+        "List them with IEventStore.ParkedAsync, then replay or drop them.";
+
     /// <summary>The oldest first.</summary>
     public async ValueTask<IReadOnlyList<ParkedRecord>> ListAsync(SubscriptionState? state, CancellationToken cancellationToken)
     {

@@ -1,6 +1,5 @@
 using Daybook.Core.Log;
 using Daybook.Jobs;
-using Daybook.Reactions;
 
 namespace Daybook.Core.Consumers;
 
@@ -84,7 +83,7 @@ internal sealed class Subscriber : IAsyncDisposable
             Keep(state);
             // The owners of the partitions report those that have become dead letters.
             return state.Parked.Count(parked => !parked.IsReplaying) is > 0 and var count
-                ? NextRun.Blocked(ParkedEventsWatch.Describe([(_context.Record.Name, count)]), s_look)
+                ? NextRun.Blocked(ParkedEvents.Describe([(_context.Record.Name, count)]), s_look)
                 : NextRun.After(s_look);
         }
         catch (DaybookException e)

@@ -1,6 +1,5 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
-using Daybook.Reactions;
 
 namespace Daybook.Projections;
 
@@ -38,7 +37,7 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
 
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     public OrderReport? ReportOf(ProjectionBuild build, BuildOrder? order) =>
-        build.Feed is null && Incomplete is not null && build.Writer is not SideEffect
+        build.Feed is null && Incomplete is not null && build.Writer is not ISideEffect
         && EventAudience.In(context, build.Writer.Projection.Name) is { Order: { } rule, Mirror: null }
             ? new(rule, build.Writer, context.Site, Incomplete.OfWholeBuilds, order)
             : null;
@@ -55,7 +54,7 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
 
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     public Completeness? CompletenessOf(IProjectionWriter writer, bool isOrdered) =>
-        Incomplete is not null && feed is PartitionFeed owned && writer is not SideEffect
+        Incomplete is not null && feed is PartitionFeed owned && writer is not ISideEffect
         && EventAudience.In(context, writer.Projection.Name) is { GetsNamedOnly: false } audience
             ? new(isOrdered ? Incomplete.OfWholeBuilds : Incomplete, writer, owned)
             {

@@ -144,6 +144,13 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
         await run.Context.Scheduler.YieldAsync().ConfigureAwait(false); // leaves the thread of the timer
     }
 
+    /// <summary>The delays of a policy; those that it does not set come from the options.</summary>
+    private static Backoff DelaysOf(RetryPolicy policy, ProjectionOptions options)
+    {
+        var first = policy.FirstDelay ?? options.FirstRetryDelay;
+        return new Backoff(first, policy.MaxDelay ?? (first > options.MaxRetryDelay ? first : options.MaxRetryDelay));
+    }
+
     private ActiveFailure Classify(object activity, Exception error, string text, JournalOffset offset, ActiveFailure? before)
     {
         var (options, kind, retry) = (run.Context.Options, ProjectionFailures.Of(error), error as RetryEventException);
@@ -159,7 +166,7 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
             Since = before?.Since ?? run.Context.Time.GetTimestamp(),
             Spot = before?.Spot,
             Delay = state != ProjectionState.Retrying ? Timeout.InfiniteTimeSpan
-                : ReactionSettings.DelaysOf(retry?.Policy ?? RetryPolicy.Default, options).After(all, random.NextDouble()),
+                : DelaysOf(retry?.Policy ?? RetryPolicy.Default, options).After(all, random.NextDouble()),
         };
     }
 }

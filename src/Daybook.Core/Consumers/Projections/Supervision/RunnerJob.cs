@@ -1,7 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Jobs;
-using Daybook.Reactions;
 
 namespace Daybook.Projections;
 
@@ -82,7 +81,7 @@ internal sealed class RunnerJob : IAsyncDisposable
             return;
         var (name, instance) = _build.Writer switch
         {
-            SideEffect effect => (effect.JobName, effect.Name),
+            ISideEffect effect => (effect.JobName, effect.Name),
             _ when Site.IsStandIn => (StandInJob, _build.Name),
             var writer => (ProjectionJob, _build.IsCurrent ? _build.Name : $"{_build.Name} (build {writer.Build})"),
         };
@@ -241,7 +240,7 @@ internal sealed class RunnerJob : IAsyncDisposable
     private ProjectionRunner NewRunner()
     {
         var build = Build;
-        var isWatched = build.Feed is null && build.Writer is not SideEffect;
+        var isWatched = build.Feed is null && build.Writer is not ISideEffect;
         var setup = new RunnerSetup(build, Site, Context, _random)
         {
             Lead = _lead,
@@ -252,7 +251,7 @@ internal sealed class RunnerJob : IAsyncDisposable
             Pause = _pauses?.WhyPaused(_build.Name),
         };
         return new(_lead is not null ? new OrderedBatches(setup, _build.Order!)
-            : build.Writer is SideEffect effect ? new EffectBatches(setup, effect)
+            : build.Writer is ISideEffect effect ? effect.BatchesOf(setup)
             : new PartitionBatches(setup));
     }
 }

@@ -1,5 +1,4 @@
 using Daybook.Jobs;
-using Daybook.Reactions;
 
 namespace Daybook.Projections;
 
@@ -39,7 +38,7 @@ internal sealed class RunnerReport(BatchSource source, Job job)
 
     /// <summary>A sink rejects a wrong table or script on every node.</summary>
     private bool IsInvalidProjection(Exception error) =>
-        error is DaybookException { Code: ErrorCode.InvalidArgument } && source.Setup.Writer is not SideEffect;
+        error is DaybookException { Code: ErrorCode.InvalidArgument } && source.Setup.Writer is not ISideEffect;
 
     /// <summary>Each failure is counted once, with the text of the status, which has no personal data.</summary>
     private void Report(ActiveFailure worst)

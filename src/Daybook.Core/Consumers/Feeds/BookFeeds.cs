@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -150,9 +151,13 @@ internal sealed class BookFeeds(
                     $"Cannot read {maxRecords} records from offset {from}. The offset must not be negative, and the count must be " +
                     "at least 1.");
             return closing.EndsAsync(
-                async (start, token) => EventAudience.Default.Narrow(
+                async (start, token) => WithoutEngineEvents(
                     CutCommits.RequireNone(await feed.ReadAsync(start, maxRecords, token).ConfigureAwait(false), Partition)),
                 from, cancellationToken);
         }
+
+        private static FeedBatch WithoutEngineEvents(FeedBatch batch) => batch.Events.Any(each => EngineEvents.Has(each.Type))
+            ? new FeedBatch(batch.First, batch.Next, [.. batch.Events.Where(each => !EngineEvents.Has(each.Type))])
+            : batch;
     }
 }

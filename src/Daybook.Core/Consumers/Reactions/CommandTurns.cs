@@ -10,7 +10,7 @@ namespace Daybook.Reactions;
 /// Runs one partition of a reaction by command (docs/design/order.md). Records take turns in the book's order. In the turn of a decision,
 /// the participants deliver their events too. A commit whose events nobody has asked for delivers them in its own turn, so none is lost.
 /// </summary>
-internal sealed class CommandTurns(EffectRun run, PartitionFeed feed, EffectTurns turns, IEffectCursor cursor, EarlyBranches branches)
+internal sealed class CommandTurns(EffectRun run, PartitionFeed feed, EffectTurns turns, ReactionBatches cursor, EarlyBranches branches)
 {
     /// <summary>Returns when all records before an offset are handled.</summary>
     public async ValueTask TakeAsync(List<ProjectedEvent> events, JournalOffset until, CancellationToken stop)

@@ -7,7 +7,7 @@ namespace Daybook.Reactions;
 /// Delivers the branches of transactions when their decision's turn has come, which may be before earlier records of this partition.
 /// The checkpoint never passes an unhandled record, so the book lists those that were handled ahead of it. Only the runner calls it.
 /// </summary>
-internal sealed class EarlyBranches(EffectRun run, IEffectCursor cursor, ReactionWindow window)
+internal sealed class EarlyBranches(EffectRun run, ReactionBatches cursor, ReactionWindow window)
 {
     /// <summary>The branches that were read, until the cursor has passed them.</summary>
     private readonly Dictionary<JournalOffset, CommandBranch> _branches = [];

@@ -20,16 +20,3 @@ internal sealed class CommandBranch(JournalOffset offset, Queue<ProjectedEvent> 
 
     public IEnumerable<StreamId> Streams => events.Select(each => each.Recorded.Stream);
 }
-
-/// <summary>What <see cref="CommandTurns"/> needs of the runner's batches.</summary>
-internal interface IEffectCursor
-{
-    /// <summary>The first record that was not handed over.</summary>
-    JournalOffset Next { get; }
-
-    /// <summary>Hands over the records before an offset, and waits until their events are handled and that is stored.</summary>
-    ValueTask HandOverAsync(IReadOnlyList<ProjectedEvent> events, JournalOffset next, CancellationToken stop);
-
-    /// <summary>The events of a record that was not handed over. It parks at one that cannot be decoded.</summary>
-    ValueTask<List<ProjectedEvent>> ReadRecordAsync(JournalOffset offset, CancellationToken stop);
-}

@@ -2,20 +2,6 @@ using Daybook.Projections;
 
 namespace Daybook.Reactions;
 
-/// <summary>Where a dead letter goes when it is replayed.</summary>
-internal interface IReplayTarget
-{
-    /// <returns>Why the attempt failed; null if it succeeded.</returns>
-    ValueTask<Exception?> DeliverAsync(RecordedEvent recorded, int attempt, CancellationToken cancellationToken);
-}
-
-/// <summary>A feature's service that keeps dead letters as if it were a reaction.</summary>
-internal interface ILetterSource : IReplayTarget
-{
-    /// <inheritdoc cref="DeadLetter.Reaction"/>
-    string Name { get; }
-}
-
 /// <summary>A reaction of this process, with the way its events are read.</summary>
 internal sealed record ReplayTarget(string Name, RegisteredReaction Reaction, IEventDecoder Decoder, EventAudience Audience) : IReplayTarget
 {
