@@ -30,7 +30,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
     [Unsupervised("The first attempt begins in this call, so that the owner's first waits find the runners. A job awaits and repeats it.")]
     public void Attach(IEventFeed feed, CancellationToken ownership)
     {
-        var attachment = new Attachment(feed, ownership, PrecedesSink: Host is null);
+        var attachment = new Attachment(feed, PrecedesSink: Host is null, ownership);
         _attached[feed.Partition] = attachment;
         attachment.Done = AttachAsync(attachment);
         if (attachment.Done.IsCompletedSuccessfully)
@@ -98,7 +98,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
         }
     }
 
-    private sealed record Attachment(IEventFeed Feed, CancellationToken Ownership, bool PrecedesSink)
+    private sealed record Attachment(IEventFeed Feed, bool PrecedesSink, CancellationToken Ownership)
     {
         public Task Done { get; set; } = Task.CompletedTask;
     }

@@ -1,5 +1,3 @@
-using Daybook.Core.Log;
-
 namespace Daybook.Projections;
 
 /// <summary>
