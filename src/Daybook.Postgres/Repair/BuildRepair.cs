@@ -18,6 +18,7 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
     private const string FirstPosition = $"coalesce(substring(position from '^{StoredOrder.Start}'), '')";
 
     private readonly object[] _key = [build.Projection.Name, build.Projection.Version, build.Number];
+    private readonly PositionCommands _positions = new(build, schema);
 
     /// <summary>Examines the build again under its lock, because another node may have been faster.</summary>
     /// <returns>What was done; null if nothing was.</returns>
@@ -53,7 +54,8 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
                 select projection, version, $4, partition, 0, epoch, book from {schema}.checkpoints where {Row}
                 """,
                 token, [.. _key, next.Number, lost.Shown]).ConfigureAwait(false);
-            if (await HasPositionsAsync(token).ConfigureAwait(false)) // checkpoints without a position would mean a build by partition
+            // Checkpoints without a position would mean a build by partition.
+            if (await _positions.HasTableAsync(connection, token).ConfigureAwait(false))
             {
                 await connection.ExecuteAsync(
                     $"insert into {schema}.positions select projection, version, $4, {FirstPosition} from {schema}.positions where {Row}",
@@ -66,7 +68,7 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
     /// <summary>A raw projection has one build only, so that one begins again.</summary>
     private async Task ResetAsync(CancellationToken token)
     {
-        var hasPositions = await HasPositionsAsync(token).ConfigureAwait(false);
+        var hasPositions = await _positions.HasTableAsync(connection, token).ConfigureAwait(false);
         string[] changes =
         [
             $"update {schema}.checkpoints set next_offset = 0, caught_up = false",
@@ -78,9 +80,6 @@ internal sealed class BuildRepair(NpgsqlConnection connection, SchemaName schema
             await connection.ExecuteAsync($"{change} where {Row}", token, _key).ConfigureAwait(false);
         await Wakeups.SendAsync(connection, schema, token).ConfigureAwait(false);
     }
-
-    private async Task<bool> HasPositionsAsync(CancellationToken token) =>
-        await connection.ScalarAsync("select to_regclass($1)::text", token, $"{schema}.positions").ConfigureAwait(false) is not null;
 
     private async Task<bool> TryShowAsync(BuildRow row, bool isShown, CancellationToken token)
     {

@@ -109,7 +109,7 @@ internal sealed class PositionCommands(BuildKey build, SchemaName schema)
             build.Projection.Name, build.Projection.Version, ProjectionShape.AtomicPrefix).ConfigureAwait(false) is true;
 
     /// <summary>Unlike <c>to_regclass</c>, this sees a table that was created while the transaction waited for a lock.</summary>
-    private async Task<bool> HasTableAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+    internal async Task<bool> HasTableAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
         await connection.ScalarAsync(
             "select 1 from pg_tables where schemaname = $1::name and tablename = 'positions'", cancellationToken, schema.Name)
             .ConfigureAwait(false) is not null;
