@@ -22,7 +22,7 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
 
     public event Action<RecordedEvent>? Skipped;
 
-    public ParkedRetries Retries { get; } = new(consumer, partition, run, run.Context.Book);
+    public ParkedRetries Retries { get; } = new(consumer, partition, run);
 
     /// <summary>The first in <see cref="ActiveFailure.Order"/> that no operator has resumed; null if there is none.</summary>
     public ActiveFailure? Worst
@@ -144,6 +144,13 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
         await run.Context.Scheduler.YieldAsync().ConfigureAwait(false); // leaves the thread of the timer
     }
 
+    /// <summary>The delays of a policy; those that it does not set come from the options.</summary>
+    private static Backoff DelaysOf(RetryPolicy policy, ProjectionOptions options)
+    {
+        var first = policy.FirstDelay ?? options.FirstRetryDelay;
+        return new Backoff(first, policy.MaxDelay ?? (first > options.MaxRetryDelay ? first : options.MaxRetryDelay));
+    }
+
     private ActiveFailure Classify(object activity, Exception error, string text, JournalOffset offset, ActiveFailure? before)
     {
         var (options, kind, retry) = (run.Context.Options, ProjectionFailures.Of(error), error as RetryEventException);
@@ -159,7 +166,7 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
             Since = before?.Since ?? run.Context.Time.GetTimestamp(),
             Spot = before?.Spot,
             Delay = state != ProjectionState.Retrying ? Timeout.InfiniteTimeSpan
-                : ReactionSettings.DelaysOf(retry?.Policy ?? RetryPolicy.Default, options).After(all, random.NextDouble()),
+                : DelaysOf(retry?.Policy ?? RetryPolicy.Default, options).After(all, random.NextDouble()),
         };
     }
 }
