@@ -24,8 +24,7 @@ internal static class ConsumerChecks
             var consumers = plan.Projections(sink, new(null, plan.Scheduler, time, objects) { Site = plan.Site, Versions = versions });
             if (!plan.MayRun)
                 return (consumers, versions);
-            if (versions is CodeVersions coded)
-                await coded.RequireRebuildsAsync(cancellationToken).ConfigureAwait(false);
+            await versions.RequireRebuildsAsync(cancellationToken).ConfigureAwait(false);
             RequireEvents(consumers, plan.Decoder.Registered, plan.Decoder.Known);
             foreach (var consumer in consumers)
                 consumer.Audience.Declared?.RequireTypes(plan.Decoder.Registered);

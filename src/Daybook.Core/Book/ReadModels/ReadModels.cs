@@ -175,8 +175,8 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     private async ValueTask FollowAsync(string projection, CancellationToken cancellationToken)
     {
         var opening = Opening;
-        if (opening.Value is not { Versions: FollowedVersions versions } opened
-            || !await versions.HasMovedAsync(opened.Gates.GetValueOrDefault(projection), cancellationToken).ConfigureAwait(false))
+        if (opening.Value is not { } opened
+            || !await opened.Versions.HasMovedAsync(opened.Gates.GetValueOrDefault(projection), cancellationToken).ConfigureAwait(false))
             return;
         lock (_lock)
         {

@@ -57,8 +57,6 @@ internal sealed partial class CodeVersions : IVersionChoice
         return declared with { Version = version };
     }
 
-    /// <summary>Refuses changed code that cannot be rebuilt whole. Code that has run before is never refused.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message lists all of it.</exception>
     public async ValueTask RequireRebuildsAsync(CancellationToken cancellationToken)
     {
         var changed = _choices.Values.Where(choice => choice.Replaced is not null).ToList();

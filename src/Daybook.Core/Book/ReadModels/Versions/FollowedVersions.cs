@@ -30,7 +30,6 @@ internal sealed class FollowedVersions(IReadOnlyList<VersionCheckpoint> stored) 
             ?.Key ?? declared;
     }
 
-    /// <summary>Whether no process runs the chosen version any more, and one runs other code with the same declared version.</summary>
     public async ValueTask<bool> HasMovedAsync(ReadModelGate? gate, CancellationToken cancellationToken)
     {
         if (gate?.Sampler is not { } sampler || !_declared.TryGetValue(gate.Projection.Name, out var declared))
