@@ -26,7 +26,7 @@ fi
 bank=$checkout/samples/Bank/bin/Release/net10.0/Bank.dll
 [ -f "$bank" ] || { echo "$bank does not exist. Run 'dotnet build -c Release' in $checkout." >&2; exit 2; }
 
-dotnet build "$here/../Daybook.Releases.Writer" -v:q --artifacts-path "$work/artifacts" -p:OutDir="$work/writer/" \
+dotnet build "$here/../Daybook.Releases.Writer" -c Release -v:q --artifacts-path "$work/artifacts" -p:OutDir="$work/writer/" \
   -p:RunAnalyzers=false -p:ReleaseCheckout="$checkout" -p:ReleaseName="$name"
 pg_virtualenv -t dotnet "$work/writer/Daybook.Releases.Writer.dll" release "$here/$name/books" "$bank"
 "$here/record-api.sh" "$checkout" "$name"

@@ -2,6 +2,7 @@ using System.Text;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Upgrading;
+using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Servers;
 using Daybook.Testing.Time;
@@ -152,6 +153,19 @@ public sealed class IncompleteReadModelTests
         await _book.Records.CreateAsync("incomplete/0", Encoding.UTF8.GetBytes(json));
         var record = new IncompleteRecord(_book.Records, default);
         Assert.Equal(code, (await Assert.ThrowsAsync<DaybookException>(async () => await record.ReadAsync(new("pots", 1), default))).Code);
+    }
+
+    [Fact]
+    public async Task Reloads_have_their_golden_form_in_a_record_of_the_format_that_0_6_0_reads()
+    {
+        const string Golden = """{"format":1,"projections":[{"name":"pot","version":734985001,"reloads":{"1":0,"2":5000000000}}]}""";
+        var id = new ProjectionId("pot", 734985001);
+        var record = new IncompleteRecord(_book.Records, default);
+        await record.MarkReloadAsync(id, build: 1, default, default);
+        await record.MarkReloadAsync(id, build: 2, new JournalOffset(5_000_000_000), default);
+
+        Assert.Equal(Golden, await RecordAsync());
+        Assert.Equal(new Dictionary<int, long> { [1] = 0, [2] = 5_000_000_000 }, (await record.ReadAsync(id, default)).Reloads);
     }
 
     [Fact]
