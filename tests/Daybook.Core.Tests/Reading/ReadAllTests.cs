@@ -24,6 +24,20 @@ public sealed class ReadAllTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Standby_that_cannot_ask_the_owner_fails_the_read_but_can_subscribe()
+    {
+        await ReadingBed.AppendAsync(_book, "log/1");
+        await using var standby = _bed.StandBy();
+
+        var all = await Assert.ThrowsAsync<DaybookException>(async () => await standby.Streams.ReadAllAsync().CountAsync());
+        var head = await Assert.ThrowsAsync<DaybookException>(async () => await standby.Streams.HeadAsync());
+
+        Assert.Equal(ErrorCode.Unavailable, all.Code);
+        Assert.Equal(ErrorCode.Unavailable, head.Code);
+        Assert.Equal("log/1", (await standby.Streams.SubscribeAsync().FirstAsync()).Recorded.Stream.Value);
+    }
+
+    [Fact]
     public async Task Reader_can_stop_after_any_event_and_go_on_there_even_within_a_record()
     {
         for (var i = 0; i < 30; i++)

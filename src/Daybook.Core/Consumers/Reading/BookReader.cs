@@ -48,7 +48,8 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await FilterNames.CheckAsync(this, filter, mayFail: true, cancellationToken).ConfigureAwait(false);
-        for (var session = NewSession(isEndless ? ReadKind.Endless : ReadKind.Finite); session.TryBegin();)
+        var session = new ReadSession(journals.Removals, isEndless ? ReadKind.Endless : ReadKind.Finite) { IsCurrent = !isEndless };
+        while (session.TryBegin())
         {
             await foreach (var batch in ReadBatchesAsync(from, filter, session, cancellationToken).ConfigureAwait(false))
             {
@@ -74,7 +75,7 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
     {
         cancellationToken.ThrowIfCancellationRequested();
         var selection = SelectionOf(filter);
-        var needsEnds = session is { IsEndless: false, First: null };
+        var needsEnds = session is { IsCurrent: true, First: null };
         var (position, opened) = await BeginAsync(from, selection, needsEnds, cancellationToken).ConfigureAwait(false);
         var (ends, fromCut) = session.First ??= (opened.ToDictionary(feed => feed.Partition, feed => feed.End),
             [.. opened.Where(feed => feed.Start.Value > 0 && position.Places[feed.Partition.Value].Next == feed.Start)

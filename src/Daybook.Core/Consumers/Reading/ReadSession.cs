@@ -7,6 +7,9 @@ internal sealed class ReadSession(RemovalCheck removals, ReadKind kind)
 
     public bool IsEndless => kind == ReadKind.Endless;
 
+    /// <summary>Whether it must include all commands that were acknowledged before it began, which only their owners know.</summary>
+    public bool IsCurrent { get; init; }
+
     /// <summary>Whether the reader must drop what it holds, and begin another attempt.</summary>
     public bool IsStale { get; private set; } = true;
 

@@ -21,7 +21,7 @@ internal sealed class ReadBarrier(IPartitionClient partitions, TimeProvider time
     }
 
     /// <summary>Waits for those commands' events in the streams that have a prefix, which may be empty.</summary>
-    /// <returns>An offset after those events; 0 in a standby that cannot ask the owner.</returns>
+    /// <returns>An offset after those events.</returns>
     /// <exception cref="DaybookException">A transient error if the read could lack some of them.</exception>
     public async ValueTask<JournalOffset> PassAsync(PartitionId partition, string prefix, CancellationToken cancellationToken)
     {
@@ -38,9 +38,12 @@ internal sealed class ReadBarrier(IPartitionClient partitions, TimeProvider time
                 $"The read could lack acknowledged events, because partition {partition} has a transaction in doubt, or its owner does " +
                 "not respond. Try again.");
         }
-        catch (DaybookException) when (partitions is LocalPartitionClient { Router: var router } && !router.Map.All.Any(router.Owns))
+        catch (DaybookException e) when (e.Code == ErrorCode.NotOwner
+            && partitions is LocalPartitionClient { Router: var router } && !router.Map.All.Any(router.Owns))
         {
-            return default;
+            throw new DaybookException(ErrorCode.Unavailable,
+                "The read could lack acknowledged events, because this process does not own the book, and cannot ask its owner. " +
+                "Subscribe instead, or run the processes as replicas.", e);
         }
     }
 }
