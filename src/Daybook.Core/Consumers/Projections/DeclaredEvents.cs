@@ -54,6 +54,9 @@ internal sealed class DeclaredEvents
     /// <summary>Whether events of one of the application's stored types can be among them.</summary>
     public bool MayInclude(string type, EventVersions versions) => _types is null || versions.Expand(_types).Contains(type);
 
+    /// <summary>Whether events of a stream can be among them, whatever their types are.</summary>
+    public bool MayInclude(StreamId stream) => _categories is null || IsInCategories(stream.Value);
+
     /// <summary>It lets ranges with expired events through, because the projection must report that it may lack some.</summary>
     public RangeFilter FilterFor(EventVersions versions, bool withRedactions) =>
         withRedactions ? ExpandedBy(versions).WithRedactions : ExpandedBy(versions).Filter;

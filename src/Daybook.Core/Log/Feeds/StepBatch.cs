@@ -36,6 +36,9 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
     /// <summary>Whether it stored further events, which have expired.</summary>
     public bool LacksEvents { get; init; }
 
+    /// <summary>The streams of those events; null if they are not known, as in a step from another process.</summary>
+    public List<StreamId>? Expired { get; init; }
+
     /// <summary>Whether it is the part of a transaction in one journal.</summary>
     public bool IsBranch => Kind is TransactionStep.Prepared or TransactionStep.Decided;
 
@@ -67,11 +70,13 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
 
     private static JournalStep Of(Position position, in JournalRecord record, ReadOnlyMemory<byte> body, SequenceNumber number)
     {
-        var (events, lacksEvents) = (Array.Empty<RecordedEvent>(), false);
+        RecordedEvent[] events = [];
+        List<StreamId>? expired = null;
         foreach (var slice in RecordReader.Slices(body, record, [], position.Offset, number: number))
         {
-            lacksEvents |= slice.HasExpired;
-            if (!slice.HasExpired)
+            if (slice.HasExpired)
+                (expired ??= []).Add(slice.Stream);
+            else
                 events = events is [] ? slice.Events(position.Partition) : [.. events, .. slice.Events(position.Partition)];
         }
         EventRanks.Sort(events);
@@ -81,7 +86,8 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
             Time = record.Command.Stamp,
             Number = number,
             Events = Array.TrueForAll(events, TagCopies.IsFirstOfCategory) ? events : Array.FindAll(events, TagCopies.IsFirstOfCategory),
-            LacksEvents = lacksEvents,
+            LacksEvents = expired is not null,
+            Expired = expired,
         };
     }
 }

@@ -212,6 +212,7 @@ internal sealed class OrderedBatches : BatchSource
         {
             IsByRecord = !HasWholeCommands,
             IsSequenced = true,
+            Concerns = audience.Declared is { } declared ? declared.MayInclude : null,
             Selects = audience.Declared is null || Setup.Build.Feed is not null || _order.IsUnmarked ? null : audience.MayGet,
         };
         // In a build that an earlier release took out of the order, a partition may be behind the others.

@@ -166,7 +166,9 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output, MergeOr
             _parts.Add(branch);
             output.Release(branch);
         }
-        output.Emit(CollectionsMarshal.AsSpan(_parts), lacksParts: !IsSparse && _parts.Count <= participants.Length);
+        var isWhole = _parts.Count > participants.Length;
+        var parts = isWhole && rules.CanSpareExpired(_parts) ? _parts.ConvertAll(static part => part with { LacksEvents = false }) : _parts;
+        output.Emit(CollectionsMarshal.AsSpan(parts), lacksParts: !IsSparse && !isWhole);
         _parts.Clear();
     }
 

@@ -24,6 +24,19 @@ internal sealed record MergeRules
     /// a transaction without the others.</summary>
     public Func<RecordedEvent, bool>? Selects { get; init; }
 
+    /// <summary>The streams whose events the reader may want; null for all. By command, expired events of others are no loss.</summary>
+    public Func<StreamId, bool>? Concerns { get; init; }
+
+    /// <summary>Whether a command has expired events, and the reader wants none of them. Their tags are gone, but a copy shows those.
+    /// </summary>
+    public bool CanSpareExpired(List<JournalStep> parts)
+    {
+        if (IsByRecord || Concerns is null || !parts.Exists(static part => part.LacksEvents))
+            return false;
+        return !parts.Any(part => (part.LacksEvents && part.Expired?.Any(Concerns) != false)
+            || part.Events.Any(recorded => recorded.IsCopy && Concerns(recorded.Stream)));
+    }
+
     /// <summary>Whether a journal was read up to the <see cref="Limit"/>. The others do not wait for it then.</summary>
     public bool IsAtLimit(MergeLane lane) => lane.Read >= Limit?.Of(lane.Partition);
 }
