@@ -72,6 +72,20 @@ public sealed class CurrentQueryTests
         Assert.Equal(7, await book.SumAsync("a"));
     }
 
+    [Fact]
+    public async Task Process_with_read_models_of_its_own_refuses_queries_while_another_owns_the_book()
+    {
+        var shared = new Upgrading.ReleasedBook(builder => builder.AddHandlers(typeof(PotHandlers)).AddProjection<PotSums, PotSum>());
+        await using var owner = await shared.Builder().OpenAsync();
+        await owner.FillAsync("a", 5);
+        await using var other = shared.Builder().Start();
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(
+            async () => await other.Projections.EnsureCaughtUpAsync(PotSums.Name));
+
+        Assert.Equal(ErrorCode.Unavailable, refused.Code);
+    }
+
     /// <summary>The clock stands still, so only the query makes the runner look at its sink.</summary>
     [Theory, InlineData(true), InlineData(false)]
     public async Task Query_restores_what_the_sink_has_lost(bool isPolled)

@@ -1,7 +1,10 @@
 using System.Reflection;
 using System.Reflection.Emit;
+using System.Text;
 using System.Text.RegularExpressions;
+using Daybook.Coordination;
 using Daybook.Core.Features;
+using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Testing.Time;
 using Microsoft.Data.Sqlite;
@@ -37,6 +40,60 @@ public sealed class ChangedCodeTests : IDisposable
         await VisitAsync<TenPoints>();
 
         Assert.Equal(60, (await VisitAsync<TenPoints>(guestsPerParty: 3)).Points);
+    }
+
+    [Fact]
+    public async Task Changed_method_that_is_found_by_reflection_is_rebuilt()
+    {
+        Assert.Equal((1, 10), await VisitAsync<TenByConvention>());
+
+        Assert.Equal(4, (await VisitAsync<TwoByConvention>()).Points);
+    }
+
+    [Fact]
+    public async Task First_query_of_a_version_with_another_order_misses_nothing()
+    {
+        await VisitAsync<TenPoints>();
+
+        Assert.Equal((2, 20), await VisitAsync<PointsByPartition>());
+    }
+
+    [Fact]
+    public void Enum_of_the_documents_is_code()
+    {
+        var events = Builder(1).BuildModel().Codec.Registered;
+
+        Assert.Equal(ProjectionCode.Of(typeof(Colors), events).Id, ProjectionCode.Of(typeof(SameColors), events).Id);
+        Assert.NotEqual(ProjectionCode.Of(typeof(Colors), events).Id, ProjectionCode.Of(typeof(SwappedColors), events).Id);
+    }
+
+    [Fact]
+    public async Task Book_keeps_its_copy_of_the_codes_in_the_golden_form()
+    {
+        const string Key = "feature-caches/projection-codes";
+        const string Earlier = """["other",2,4294967294,734985002]""";
+        var records = new MemoryCoordinator();
+        await records.CreateAsync(Key, Encoding.UTF8.GetBytes($"[{Earlier}]"));
+        var ledgers = new MemoryLedgerStore();
+        await using var book = await Builder(1).UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(records))
+            .AddProjection<TenPoints, Score>().OpenAsync();
+
+        Assert.Null(await book.ReadModel<Score>().GetAsync("ann"));
+
+        var code = ProjectionCode.Of(typeof(TenPoints), Builder(1).BuildModel().Codec.Registered).Id;
+        Assert.Equal($"""[{Earlier},["points",1,{code},1]]""", Encoding.UTF8.GetString((await records.ReadAsync(Key))!.Value.Span));
+    }
+
+    [Fact]
+    public async Task Read_model_of_another_book_fails_its_queries()
+    {
+        await VisitAsync<TenPoints>();
+        await using var other = await Builder(1).UseLedgers(_ => new(new MemoryLedgerStore()))
+            .UseCoordinator(_ => new(new MemoryCoordinator())).AddProjection<TenPoints, Score>().OpenAsync();
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await other.ReadModel<Score>().GetAsync("ann"));
+
+        Assert.Equal(ErrorCode.OtherBook, refused.Code);
     }
 
     [Fact]
@@ -165,4 +222,65 @@ public sealed class ChangedCodeTests : IDisposable
 
     [Projection("points", Version = 2)]
     public sealed class RaisedPoints() : Points(2);
+
+    [Projection("points", Version = 2, Order = ProjectionOrder.ByPartition)]
+    public sealed class PointsByPartition() : Points(10);
+
+    public abstract class Conventions : IDocumentProjection<Score>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => MethodFor(projected) is null ? [] : [projected.Recorded.Stream.Key];
+
+        public Score? Apply(string key, Score? document, ProjectedEvent projected) =>
+            new((document?.Points ?? 0) + (int)MethodFor(projected)!.Invoke(null, [projected.Body])!);
+
+        private MethodInfo? MethodFor(ProjectedEvent projected) => GetType().GetMethod("PointsOf", [projected.Body.GetType()]);
+    }
+
+    [Projection("points")]
+    public sealed class TenByConvention : Conventions
+    {
+        public static int PointsOf(GuestsCame e) => 10 * e.Guests;
+    }
+
+    [Projection("points")]
+    public sealed class TwoByConvention : Conventions
+    {
+        public static int PointsOf(GuestsCame e) => 2 * e.Guests;
+    }
+
+    [Projection("colors")]
+    public sealed class Colors : IDocumentProjection<Colors.Paint>
+    {
+        public enum Color { Red, Blue }
+
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [];
+
+        public Paint? Apply(string key, Paint? document, ProjectedEvent projected) => document;
+
+        public sealed record Paint(Color Color);
+    }
+
+    [Projection("colors")]
+    public sealed class SameColors : IDocumentProjection<SameColors.Paint>
+    {
+        public enum Color { Red, Blue }
+
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [];
+
+        public Paint? Apply(string key, Paint? document, ProjectedEvent projected) => document;
+
+        public sealed record Paint(Color Color);
+    }
+
+    [Projection("colors")]
+    public sealed class SwappedColors : IDocumentProjection<SwappedColors.Paint>
+    {
+        public enum Color { Blue, Red }
+
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [];
+
+        public Paint? Apply(string key, Paint? document, ProjectedEvent projected) => document;
+
+        public sealed record Paint(Color Color);
+    }
 }

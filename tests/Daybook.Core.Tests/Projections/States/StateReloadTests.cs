@@ -33,6 +33,26 @@ public sealed class StateReloadTests
     }
 
     [Fact]
+    public async Task Sum_never_includes_half_a_transfer()
+    {
+        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers)).AddReadModel<Jar>().OpenAsync();
+        for (var number = 0; number < 8; number++)
+            await book.Send(new Fill($"j{number}", 1000));
+        Assert.Equal(8000, await book.ReadModel<Jar>().Query().SumAsync(jar => jar.Amount));
+
+        var pouring = Task.WhenAll(Enumerable.Range(0, 8).Select(async number =>
+        {
+            for (var round = 0; round < 50; round++)
+                await book.Send(new Pour($"j{number}", $"j{(number + 3) % 8}"));
+        }));
+
+        do
+            Assert.Equal(8000, await book.ReadModel<Jar>().Query().SumAsync(jar => jar.Amount));
+        while (!pouring.IsCompleted);
+        await pouring;
+    }
+
+    [Fact]
     public async Task Truncated_book_gives_the_states_too()
     {
         _partitions = 1;

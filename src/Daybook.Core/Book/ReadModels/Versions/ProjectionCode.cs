@@ -56,12 +56,31 @@ internal sealed record ProjectionCode(Type Class, uint Id, uint[] Equal)
         var overrides = projection.GetMethods(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance)
             .Where(method => method.GetBaseDefinition().DeclaringType is var first && first != typeof(object) && !origin.IsOwn(first));
         var constructors = StoredMembers.Fields(projection).Any() ? projection.GetConstructors() : [];
-        var methods = implementations.Union(overrides).Concat<MethodBase>(constructors).Where(method => origin.IsOwn(method.DeclaringType));
+        MethodBase[] methods =
+            [.. implementations.Union(overrides).Concat<MethodBase>(constructors).Where(method => origin.IsOwn(method.DeclaringType))];
         foreach (var method in methods.OrderBy(method => method.ToString(), StringComparer.Ordinal))
             digest.Add(method.Name[(method.Name.LastIndexOf('.') + 1)..], method);
-        digest.Follow();
+        var code = FoldText.None with { Text = digest.Finish() };
+        if (FoldSurroundings.UsesReflection(code) || FoldSurroundings.UsesDynamic(code))
+            AddConventions(digest, projection);
         FoldCode.AddUpcastsAndEvents(digest, [.. digest.Tested], events);
         return digest.Finish().Replace(digest.Members.NameOf(projection), "", StringComparison.Ordinal); // so that it can be renamed
+    }
+
+    /// <summary>Adds all methods of a class that may find them at run time, as Marten finds <c>Apply</c>, with the events that they take.
+    /// </summary>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    private static void AddConventions(CodeDigest digest, Type projection)
+    {
+        var methods = digest.Origin.OwnHierarchy(projection).SelectMany(type => type.GetMethods(CodeDigest.Declared))
+            .Where(method => !CodeOrigin.IsGenerated(method)).OrderBy(method => method.ToString(), StringComparer.Ordinal);
+        foreach (var method in methods)
+        {
+            digest.Add(method.Name, method);
+            digest.Tested.UnionWith(method.GetParameters().Select(parameter => parameter.ParameterType).Where(digest.Origin.IsOwn));
+        }
+        digest.Follow();
     }
 
     /// <summary>The interfaces through which a sink calls it. Indexes do not change the documents.</summary>
