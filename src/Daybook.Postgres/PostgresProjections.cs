@@ -156,6 +156,18 @@ public sealed class PostgresProjections
         IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken) =>
         StoredVersions.ReadAsync(Database, projections, isBackground, cancellationToken);
 
+    async ValueTask<IProjectionWriter?> IVersionedSink.FormerWriterAsync(ProjectionId projection, CancellationToken cancellationToken)
+    {
+        using var guard = new GuardedToken(cancellationToken);
+        var builds = await Database.InTransactionAsync(
+            isDurable: false, connection => BuildRow.ReadAsync(connection, Database.Schema, guard.Token, projection.Name), guard.Token)
+            .ConfigureAwait(false);
+        var own = _writers[projection];
+        return builds.MaxBy(row => row.Shown) is { } shown && shown.Key.Projection.Version == own.Target.FormerVersion
+            ? BuildOf(own, shown)
+            : null;
+    }
+
     bool ICodedSink.CanRebuild(Type projection) =>
         projection.GetInterfaces().Any(each => each.IsGenericType && each.GetGenericTypeDefinition() == typeof(ITableProjection<>));
 

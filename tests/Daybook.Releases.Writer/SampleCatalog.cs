@@ -69,6 +69,8 @@ internal static class SampleCatalog
 #endif
 #if !BEFORE_0_6_0
         ["deletions"] = (folder, _) => new Deletions.DeletionsSample(folder),
+        ["states"] = (folder, _) => new Deletions.StatesSample(folder),
+        ["states-postgres"] = (folder, postgres) => new Deletions.StatesSample(folder) { Postgres = postgres },
 #endif
     };
 

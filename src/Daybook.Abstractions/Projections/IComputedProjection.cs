@@ -5,8 +5,11 @@ internal interface IComputedProjection
 {
     ProjectionId Id { get; }
 
-    /// <summary>A version that must stay although this one replaces it, because a rollback needs it; null for none.</summary>
-    int? KeptVersion { get; }
+    /// <summary>The version that 0.6.0 gives the same code. Readers see it until this one is complete.</summary>
+    int FormerVersion { get; }
+
+    /// <summary>Whether that version must stay afterwards, because a rollback needs it.</summary>
+    bool KeepsFormer { get; }
 }
 
 /// <summary>Sinks, including those of applications, ask <see cref="ProjectionId.Of"/> about a projection's class. While one opens a

@@ -16,6 +16,11 @@ internal interface IVersionedSink
     /// <exception cref="DaybookException">The sink cannot be read.</exception>
     ValueTask<IReadOnlyList<VersionCheckpoint>> ReadVersionsAsync(
         IReadOnlyList<ProjectionId> projections, bool isBackground, CancellationToken cancellationToken);
+
+    /// <summary>Finds the build of the <see cref="IComputedProjection.FormerVersion"/> that readers of a projection see.</summary>
+    /// <returns>A writer that runs the projection's code on that build; null if there is none.</returns>
+    /// <exception cref="DaybookException">The sink cannot be read.</exception>
+    ValueTask<IProjectionWriter?> FormerWriterAsync(ProjectionId projection, CancellationToken cancellationToken) => default;
 }
 
 /// <summary>The checkpoint of a version's current build on one partition.</summary>
@@ -35,7 +40,7 @@ internal sealed record VersionCheckpoint(
     public string? Error { get; init; }
 
     /// <summary>Whether readers of the requested version see this one instead, see
-    /// <see cref="ProjectionAttribute.ServePreviousVersion"/>.</summary>
+    /// <see cref="ProjectionAttribute.ServePreviousVersion"/> and <see cref="IComputedProjection.FormerVersion"/>.</summary>
     public bool IsLent { get; init; }
 
     /// <summary>Whether what readers of the requested version select from does not exist.</summary>

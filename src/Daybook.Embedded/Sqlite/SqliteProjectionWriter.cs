@@ -13,11 +13,17 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
     /// <summary>The batches of all partitions, which are folded together because they may change the same documents.</summary>
     private readonly SqliteGroups<Pending> _batches;
 
-    internal SqliteProjectionWriter(SqliteDatabase database, IDocumentProjection<TDocument> projection, SqliteProjectionOptions options)
-        : base(database, ProjectionId.Of(projection.GetType()))
+    internal SqliteProjectionWriter(
+        SqliteDatabase database, ProjectionId id, IDocumentProjection<TDocument> projection, SqliteProjectionOptions options)
+        : base(database, id)
     {
         Documents = new(Projection, projection, options);
         _computed = projection as IComputedProjection;
+        if (_computed is not null && _computed.FormerVersion != id.Version)
+        {
+            var former = id with { Version = _computed.FormerVersion };
+            Loan = new(id, new SqliteProjectionWriter<TDocument>(database, former, projection, options));
+        }
         (_scheduler, _batches) = (options.Scheduler, new(WriteTogetherAsync, options.MaxGroup, options.Scheduler));
     }
 
@@ -147,7 +153,11 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
 
     private int DropOutdated(SqliteSession session)
     {
-        var versions = Checkpoints.Outdated(session).FindAll(version => version != _computed?.KeptVersion);
+        if (_computed is not null && _computed.Id != Projection)
+            return 0; // it is the former version, which replaces nothing
+        var versions = Checkpoints.Outdated(session);
+        if (_computed is not null && (_computed.KeepsFormer || Loan is { HasBegun: true }))
+            versions.Remove(_computed.FormerVersion);
         foreach (var version in versions)
         {
             SqliteIndexCatalog.DropAll(session, SqliteSchema.TableOf(Projection.Name, version));

@@ -127,6 +127,9 @@ public sealed class SqliteProjections
         : await ReadAsync(session => projections.SelectMany(each => VersionsOf(session, each)), cancellationToken)
             .ConfigureAwait(false);
 
+    ValueTask<IProjectionWriter?> IVersionedSink.FormerWriterAsync(ProjectionId projection, CancellationToken cancellationToken) =>
+        new(LoanOf(projection)?.Lent);
+
     async ValueTask<IReadOnlyList<CodeEntry>> ICodedSink.ReadCodesAsync(CancellationToken cancellationToken) =>
         IsMissing ? [] : await ReadAsync(SqliteCodes.Read, cancellationToken).ConfigureAwait(false);
 
@@ -141,9 +144,11 @@ public sealed class SqliteProjections
     private IEnumerable<VersionCheckpoint> VersionsOf(SqliteSession session, ProjectionId projection)
     {
         var isLost = IsLost(session, projection); // first, because the repair rewinds the checkpoints
-        return SqliteVersions.Read(session, projection.Name)
+        return (LoanOf(projection)?.ReadVersions(session) ?? SqliteVersions.Read(session, projection.Name))
             .Select(each => each with { IsMissing = isLost && each.Projection == projection });
     }
+
+    private SqliteLoan? LoanOf(ProjectionId projection) => (_writers.GetValueOrDefault(projection) as SqliteWriter)?.Loan;
 
     /// <summary>Also notes the missing tables for health checks.</summary>
     private bool IsLost(SqliteSession session, ProjectionId projection)
@@ -188,6 +193,6 @@ public sealed class SqliteProjections
         ArgumentNullException.ThrowIfNull(projection);
         var id = ProjectionId.Of(projection.GetType());
         return (SqliteProjectionWriter<TDocument>)_writers.GetOrAdd(id,
-            _ => new SqliteProjectionWriter<TDocument>(Database, projection, _options));
+            _ => new SqliteProjectionWriter<TDocument>(Database, id, projection, _options));
     }
 }

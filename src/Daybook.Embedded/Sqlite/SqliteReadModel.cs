@@ -19,12 +19,18 @@ internal sealed class SqliteReadModel<TDocument>(
 
     public bool SupportsChoices => true;
 
+    /// <summary>What readers see instead of this version; null for nothing.</summary>
+    private SqliteReadModel<TDocument>? Lent =>
+        writer.Loan?.Lent is SqliteProjectionWriter<TDocument> former ? field ??= new(database, former, json) : null;
+
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetManyAsync([key], cancellationToken).ConfigureAwait(false)).GetValueOrDefault(key);
 
     public async ValueTask<IReadOnlyDictionary<string, TDocument>> GetManyAsync(IReadOnlyCollection<string> keys,
         CancellationToken cancellationToken = default)
     {
+        if (Lent is { } lent)
+            return await lent.GetManyAsync(keys, cancellationToken).ConfigureAwait(false);
         ArgumentNullException.ThrowIfNull(keys);
         cancellationToken.ThrowIfCancellationRequested();
         await CreateTableAsync(cancellationToken).ConfigureAwait(false);
@@ -46,9 +52,12 @@ internal sealed class SqliteReadModel<TDocument>(
         }
     }
 
-    public async IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
-        string? from = null, bool descending = false, int limit = int.MaxValue,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
+        string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+        (Lent ?? this).ScanAsync(from, descending, limit, cancellationToken);
+
+    private async IAsyncEnumerable<KeyValuePair<string, TDocument>> ScanAsync(
+        string? from, bool descending, int limit, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         WellFormed.Check(from ?? "", "The first key of a query");
         await CreateTableAsync(cancellationToken).ConfigureAwait(false);
@@ -73,10 +82,10 @@ internal sealed class SqliteReadModel<TDocument>(
 
     public ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
         QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>
-        RunAsync(plan, scan => scan.FindAsync(after, limit, cancellationToken), cancellationToken);
+        (Lent ?? this).RunAsync(plan, scan => scan.FindAsync(after, limit, cancellationToken), cancellationToken);
 
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
-        RunAsync(plan, scan => scan.CountAsync(cancellationToken), cancellationToken);
+        (Lent ?? this).RunAsync(plan, scan => scan.CountAsync(cancellationToken), cancellationToken);
 
     private async ValueTask<T> RunAsync<T>(
         QueryPlan plan, Func<IndexScan<TDocument>, ValueTask<T>> run, CancellationToken cancellationToken)

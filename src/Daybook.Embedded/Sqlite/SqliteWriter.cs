@@ -10,6 +10,9 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
 
     public bool IsShared => false;
 
+    /// <summary>Null unless the projection has a former version that readers may see.</summary>
+    internal SqliteLoan? Loan { get; private protected init; }
+
     protected SqliteDatabase Database => database;
 
     protected SqliteCheckpoints Checkpoints { get; } = new(projection, database);

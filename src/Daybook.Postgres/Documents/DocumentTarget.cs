@@ -46,6 +46,8 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
 
     public bool ServesPrevious => ProjectionAttribute.ServesPrevious(_code.GetType());
 
+    public int? FormerVersion => (_code as IComputedProjection)?.FormerVersion;
+
     public string Table { get; }
 
     public IReadOnlyList<PostgresIndex> Indexes { get; }

@@ -25,7 +25,8 @@ internal sealed class PreviousDocuments<TDocument>(
     internal async ValueTask<bool> MayBeShownAsync(CancellationToken cancellationToken)
     {
         var layout = database.Losses.Layout;
-        if ((target.Build.Projection.Version == 1 && !target.ServesPrevious) || Volatile.Read(ref _ownIn) == layout)
+        if ((target.Build.Projection.Version == 1 && !target.ServesPrevious) || Volatile.Read(ref _ownIn) == layout
+            || target.FormerVersion is not null) // the same type has written the former version
             return false;
         if (await model.ReadAsync(Fill, row => row.GetBoolean(0), cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false)
             is not [false])

@@ -76,6 +76,9 @@ internal interface IProjectionTarget
     /// <inheritdoc cref="ProjectionAttribute.ServePreviousVersion"/>
     bool ServesPrevious => false;
 
+    /// <inheritdoc cref="IComputedProjection.FormerVersion"/>
+    int? FormerVersion => null;
+
     /// <summary>The build's table, or view of its tables, qualified and quoted; null when Daybook does not know what the projection
     /// keeps.</summary>
     string? Table { get; }

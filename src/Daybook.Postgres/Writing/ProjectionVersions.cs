@@ -131,20 +131,20 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
             Key(build)).ConfigureAwait(false);
         if (shown is true)
             await BuildViews.ShowAsync(connection, _schema, build, cancellationToken).ConfigureAwait(false);
-        else if (target.ServesPrevious && await ShownKindAsync(connection, build, cancellationToken).ConfigureAwait(false) is string kind
-            && kind == target.Kind)
+        else if (await LendingKindAsync(connection, target, cancellationToken).ConfigureAwait(false) is string kind && kind == target.Kind)
             await BuildViews.BorrowAsync(connection, _schema, build, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The kind of the version that is shown; null if it never had a checkpoint.</summary>
-    private Task<object?> ShownKindAsync(NpgsqlConnection connection, BuildKey build, CancellationToken cancellationToken) =>
+    /// <summary>The kind of the version that is shown; null if it never had a checkpoint, or the target must not serve it.</summary>
+    private Task<object?> LendingKindAsync(NpgsqlConnection connection, IProjectionTarget target, CancellationToken cancellationToken) =>
         connection.ScalarAsync(
             $"""
             select p.kind from (select * from {_schema}.builds where projection = $1 order by shown desc limit 1) b
             join {_schema}.projections p on p.name = b.projection and p.version = b.version
             where exists (select from {_schema}.checkpoints c where c.projection = $1 and c.version = b.version and c.build = b.build)
+                and ($2 or b.version = $3)
             """,
-            cancellationToken, build.Projection.Name);
+            cancellationToken, target.Build.Projection.Name, target.ServesPrevious, target.FormerVersion ?? 0);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: other code has folded the version.</exception>
     private async ValueTask<bool> HasVersionAsync(

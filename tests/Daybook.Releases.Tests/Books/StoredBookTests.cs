@@ -55,11 +55,11 @@ public sealed class StoredBookTests
         await SampleAssert.ReadModelContinuesAsync((AccountsSample)fixture.Sample);
     }
 
-    /// <summary>0.2.0 rejects the keys of one sample, only 0.4.0 writes shared ids, only 0.5.0 loses comparers, and deletions begin
-    /// with 0.6.0.</summary>
+    /// <summary>0.2.0 rejects the keys of one sample, only 0.4.0 writes shared ids, only 0.5.0 loses comparers, and deletions and read
+    /// models of states begin with 0.6.0.</summary>
     private static bool IsRecorded(string release, string name) =>
         File.Exists(Fixture.ArchiveOf(release, name)) || (release, name) is ("0.2.0", "reserved-keys")
         || (name == "shared-ids" && Version.Parse(release.Split('-')[0]) > new Version(0, 4, 0))
         || (name == "lost-comparer" && Version.Parse(release.Split('-')[0]) > new Version(0, 5, 0))
-        || (name == "deletions" && Version.Parse(release.Split('-')[0]) < new Version(0, 6, 0));
+        || (name is "deletions" or "states" or "states-postgres" && Version.Parse(release.Split('-')[0]) < new Version(0, 6, 0));
 }

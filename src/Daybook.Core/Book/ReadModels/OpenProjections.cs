@@ -149,6 +149,9 @@ internal sealed record OpenProjections(
             context.LinkOf = name => gates[name].Current.Link;
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
+            if (sink is IVersionedSink versioned && plan is { Jobs: { } jobs, Site.IsSpread: false })
+                await FormerBuilds.StartAsync(gates.Values, versioned, host, parts.Own(jobs.NewScope()), cancellationToken)
+                    .ConfigureAwait(false);
             var gated = projections.Select(p => p.Gated is null ? p : p with { ReadModel = p.Gated(gates[p.Writer.Projection.Name]) });
             return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates, Versions = versions };
         }

@@ -13,7 +13,9 @@ internal sealed class StateProjection<TState>(
 {
     public ProjectionId Id => build.Id;
 
-    public int? KeptVersion => isFinalized() ? null : build.FormerVersion;
+    public int FormerVersion => build.FormerVersion;
+
+    public bool KeepsFormer => !isFinalized();
 
     /// <summary>A state can fold the events of its timers, and they count in its version.</summary>
     public EventAudience Audience

@@ -98,11 +98,50 @@ internal sealed class CurrentGate(ReadModelGate gate, ProjectionHost host, ReadM
 
     private async ValueTask<JournalOffset[]> ReachShownAsync(BuildTarget target, CancellationToken cancellationToken)
     {
+        if (gate is { Sampler.Last.IsBorrowing: true, IsOfStates: true })
+            return await ReachFormerAsync(target, cancellationToken).ConfigureAwait(false);
         if (gate.Sampler?.Last is not { IsBorrowing: true } survey)
             return await host.ReachAsync(gate.Projection.Name, target, cancellationToken).ConfigureAwait(false);
         if (survey.HasRival || !target.IsQuery)
             await Link.AtOwnersAsync(target, cancellationToken).ConfigureAwait(false);
         return [];
+    }
+
+    /// <summary>Waits for the build of 0.6.0, or else for the end of its loan. A sink ends that only when the new build has all that the
+    /// old one has stored, so a survey must show the target.</summary>
+    private async ValueTask<JournalOffset[]> ReachFormerAsync(BuildTarget target, CancellationToken token)
+    {
+        if (!target.IsResolved)
+            target = await site.Index().ResolveAsync(target, isByCommand: false, token).ConfigureAwait(false);
+        for (var attempt = 1; ; attempt++)
+        {
+            var mayServe = site.IsSpread || site.Index().Router?.Owns(default) != true
+                || await TryAtFormerRunnerAsync(target, token).ConfigureAwait(false);
+            if (await gate.Sampler!.NowAsync(token).ConfigureAwait(false) is not { IsBorrowing: true } survey)
+                return await host.ReachAsync(gate.Projection.Name, target, token).ConfigureAwait(false);
+            if (mayServe && (site.Book() is not { } book || survey.BookOtherThan(book) is null)
+                && target.Positions.All(position => position.Offset < survey.SeenOn(position.Partition)?.Next))
+                return [];
+            if (!gate.IsShared && !survey.NeedsLoan) // the new build stores the checkpoints of ignored records only for a waiter
+                await host.ReachAsync(gate.Projection.Name, new(TargetKind.Records, survey.LentEnds), token).ConfigureAwait(false);
+            await _scheduler.DelayAsync(s_pauses.After(attempt), _time, token).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>False if it has ended or is halted, as it is if it lacks events.</returns>
+    private async ValueTask<bool> TryAtFormerRunnerAsync(BuildTarget target, CancellationToken token)
+    {
+        if (host.Find(build => build.Name == gate.Projection.Name && build.Writer.Projection != gate.Projection) is not { } former)
+            return false;
+        try
+        {
+            await former.ReachAsync(target with { IsAtOwner = true }, token).ConfigureAwait(false);
+            return true;
+        }
+        catch (DaybookException)
+        {
+            return false;
+        }
     }
 
     /// <summary>A standby without a network cannot ask the owner what it has acknowledged, however long it waits.</summary>

@@ -48,6 +48,9 @@ internal sealed class ReadModelGate
     /// <summary>Whether all processes of the book use the same sink, so that any of them can fill the read model.</summary>
     public bool IsShared { get; }
 
+    /// <summary>Whether its documents are the states of aggregates.</summary>
+    public bool IsOfStates => _host.Context.Audiences.GetValueOrDefault(Projection.Name)?.States is not null;
+
     /// <inheritdoc cref="IVersionedSink.Layout"/>
     public long Layout => _sink?.Layout ?? 0;
 

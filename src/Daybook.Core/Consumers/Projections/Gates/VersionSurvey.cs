@@ -37,6 +37,12 @@ internal sealed class VersionSurvey
     /// <summary>Whether readers of the version see the documents of an earlier one.</summary>
     public bool IsBorrowing => _lent.Count > 0;
 
+    /// <summary>Whether they do so because the version itself has not caught up yet.</summary>
+    public bool NeedsLoan => IsBorrowing && _lent.Keys.Any(partition => OwnOn(partition)?.HasCaughtUp != true);
+
+    /// <summary>The last records that the earlier one has.</summary>
+    public List<Position> LentEnds => [.. _lent.Values.Select(each => new Position(each.Partition, each.Next.Plus(-1)))];
+
     /// <summary>A number that grows while the version advances.</summary>
     public long Progress => _own.Values.Sum(each => each.Next.Value);
 

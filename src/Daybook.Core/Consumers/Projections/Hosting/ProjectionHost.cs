@@ -104,7 +104,7 @@ public sealed partial class ProjectionHost : IProjections, IAsyncDisposable
         CancellationToken cancellationToken = default)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        var before = BuildsOf(projection.Name);
+        var before = Array.FindAll(BuildsOf(projection.Name), build => build.Writer.Projection == projection);
         if (builds.Any(build => build.Writer.Projection != projection) || builds.Count(build => build.IsCurrent) > 1)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The builds given for projection {projection} belong to another projection, or more than one is current.");
@@ -116,7 +116,7 @@ public sealed partial class ProjectionHost : IProjections, IAsyncDisposable
         _builds = [.. _builds.Except(before), .. after.Select(each => each.Hosted)];
         await Task.WhenAll(after.Where(each => each.Hosted.Build != each.Wanted).Select(each => each.Hosted.FollowAsync(each.Wanted)))
             .ConfigureAwait(false);
-        foreach (var added in _builds.Where(build => build.Name == projection.Name).Except(before))
+        foreach (var added in _builds.Where(build => build.Writer.Projection == projection).Except(before))
         {
             await added.PlaceAsync(null).ConfigureAwait(false);
             foreach (var site in added.ReplacedAt > 0 ? added.Sites : [])
