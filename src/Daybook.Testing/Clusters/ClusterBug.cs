@@ -91,4 +91,13 @@ internal enum ClusterBug
 
     /// <summary>A restarted process is taken for the one before it, and gets the responses that were kept for that one.</summary>
     ReusedAddress,
+
+    /// <summary>A query shares a round that began before it did.</summary>
+    JoinedRound,
+
+    /// <summary>The round of a query does not ask again for a partition that has moved.</summary>
+    UncoveredPartition,
+
+    /// <summary>A query reads the documents without checking that the sink still has what the build has written.</summary>
+    UncheckedRead,
 }

@@ -74,6 +74,9 @@ public sealed record ClusterSettings
     /// <summary>Wraps the store of read models for each process, so that a test sees every commit.</summary>
     internal Func<IProjectionSink, IProjectionSink> WatchSink { get; init; } = static sink => sink;
 
+    /// <summary>Gives each process a store of read models behind its link, in place of the one in memory.</summary>
+    internal Func<SimulatedProcess, SimulatedLink, IProjectionSink>? SinkOf { get; init; }
+
     /// <summary>Wraps the coordination records for each process, so that a test sees every read and write.</summary>
     internal Func<ICoordinator, ICoordinator> WatchRecords { get; init; } = static records => records;
 
@@ -82,6 +85,9 @@ public sealed record ClusterSettings
 
     /// <summary>Changes a frame between processes, for a seeded bug.</summary>
     internal Func<byte[], byte[]> TamperWithFrame { get; init; } = static frame => frame;
+
+    /// <summary>The same for a bug that needs the frame's sender and receiver.</summary>
+    internal Func<SimulatedAddress, SimulatedAddress, byte[], byte[]> TamperBetween { get; init; } = static (_, _, frame) => frame;
 
     /// <summary>Selects the entries that the store acknowledges before they are durable, for a seeded bug.</summary>
     internal Predicate<ReadOnlyMemory<byte>> SkipsFlush { get; init; } = static _ => false;

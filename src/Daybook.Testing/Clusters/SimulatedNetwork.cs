@@ -25,7 +25,9 @@ internal sealed class SimulatedNetwork(SimulatedAddress self, SimulatedProcess p
 
     protected override Task SendAsync(object peer, byte[] frame)
     {
-        var (to, faults, sent) = ((SimulatedAddress)peer, world.Faults, world.Settings.TamperWithFrame(frame));
+        var to = (SimulatedAddress)peer;
+        var faults = world.Faults;
+        var sent = world.Settings.TamperBetween(self, to, world.Settings.TamperWithFrame(frame));
         for (var copies = faults.Happens(faults.Lost) ? 0 : faults.Happens(faults.Doubled) ? 2 : 1; copies > 0; copies--)
             _ = CarryAsync(to, sent);
         return Task.CompletedTask;

@@ -62,7 +62,8 @@ internal sealed class SimulatedWorld
             .UseCoordinator(_ => new(new ProcessCoordinator(
                 Settings.WatchRecords(session.Link.Choose(_records, () => new())), session.Link.Choose(_leases, () => new(default)),
                 session, Settings.Tamper)))
-            .UseProjectionSink(_ => new(Settings.HasLinks ? SinkBehind(node[LinkTarget.ReadModels], process)
+            .UseProjectionSink(_ => new(Settings.SinkOf is { } sinkOf ? sinkOf(process, node[LinkTarget.ReadModels])
+                : Settings.HasLinks ? SinkBehind(node[LinkTarget.ReadModels], process)
                 : Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : Settings.WatchSink(_projections)));
         return _books.Start(process.Time, new SimulatedTransport(process, Faults).Send, node.Network, own);
     }

@@ -1,41 +1,65 @@
 using Daybook.Core.Rpc;
-using Daybook.Projections;
+using Daybook.Servers;
+using Daybook.Servers.Histories;
 using Daybook.Testing.Clusters;
+using Xunit.Abstractions;
 
 namespace Daybook.Testing.Tests.Ordering;
 
-/// <summary>Clients send commands and query any node. A query must show every command that any client saw acknowledged before it.</summary>
+/// <summary>Clients send commands and query any node. A query must show every command that any client saw acknowledged before it.
+/// DAYBOOK_SEEDS sets the length of each campaign.</summary>
 [Slow]
-public sealed class CurrentQueryHistoryTests
+public sealed class CurrentQueryHistoryTests(ITestOutputHelper output)
 {
-    private const int Clients = 3, Steps = 25, Recent = 6;
+    private const string Silos = "silos", Leases = "spread by leases", OneOwner = "one owner";
 
     private static readonly ClusterSettings s_silos = new() { IsSpread = true, HasLinks = true, Partitions = 4 };
     private static readonly ClusterSettings s_calm = s_silos with { LosesMessages = false, FaultEvery = Timeout.InfiniteTimeSpan };
 
-    private readonly List<(int Number, int Events)> _acknowledged = [];
-    private readonly List<string> _stale = [];
-    private int _answered;
-
-    [Theory, InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
-    public void No_query_is_stale_while_owners_are_killed_frozen_and_cut_off(bool isByPartition, bool hasOneOwner)
+    [Theory]
+    [InlineData(Silos, false), InlineData(Leases, false), InlineData(OneOwner, false)]
+    [InlineData(Silos, true), InlineData(Leases, true), InlineData(OneOwner, true)]
+    public void No_query_is_stale_while_owners_fail_builds_move_and_the_sink_loses_commits(string hosting, bool isByPartition)
     {
-        var settings = hasOneOwner ? new ClusterSettings { Forwards = true, Partitions = 4 } : s_silos;
-        var seeds = Tier.Size(5, 200);
+        var runs = Enumerable.Range(1, Setting.Number("DAYBOOK_SEEDS", Tier.Size(3, soak: 200))).Select(seed =>
+        {
+            var run = new QueryCampaign();
+            run.Run(seed, isByPartition, SettingsOf(hosting));
+            Assert.True(run.Checker.Wrong is [], $"Seed {seed}: {string.Join('\n', run.Checker.Wrong)}");
+            return (run.Checker.Answered, run.Losses, HasMoved: run.Epoch > 1);
+        }).ToList();
+        var answered = runs.Sum(run => run.Answered);
+        var losses = runs.Sum(run => run.Losses);
+        output.WriteLine($"{runs.Count} seeds, {answered} queries, {losses} losses of commits");
 
-        for (var seed = 1; seed <= seeds; seed++)
-            SimulatedCluster.Run(seed, Builder(isByPartition), cluster => RunAsync(cluster, model => model), settings);
-
-        Assert.Empty(_stale);
-        Assert.InRange(_answered, seeds * Clients * Steps / 2, int.MaxValue);
+        Assert.InRange(answered, runs.Count * QueryCampaign.Commands, int.MaxValue);
+        Assert.InRange(losses, runs.Count, int.MaxValue);
+        Assert.Contains(runs, run => run.HasMoved);
     }
 
-    [Fact]
-    public void Checker_finds_queries_that_do_not_wait()
+    /// <summary>The bugs leave out the four rules of current queries, in their order.</summary>
+    [Theory]
+    [InlineData(nameof(ClusterBug.JoinedRound))]
+    [InlineData(nameof(ClusterBug.TrustedDeadLease))]
+    [InlineData(nameof(ClusterBug.UncoveredPartition))]
+    [InlineData(nameof(ClusterBug.UncheckedRead))]
+    public void Checker_finds_a_stale_query_without_any_one_rule(string bug)
     {
-        SimulatedCluster.Run(1, Builder(isByPartition: false), cluster => RunAsync(cluster, model => model.AllowStale()), s_calm);
-
-        Assert.NotEmpty(_stale);
+        const int Seeds = 100;
+        var settings = SettingsOf(bug == nameof(ClusterBug.TrustedDeadLease) ? OneOwner : Silos);
+        for (var seed = 1; seed <= Seeds; seed++)
+        {
+            var broken = new QueryCampaign();
+            broken.Run(seed, isByPartition: false, settings with { Bug = Enum.Parse<ClusterBug>(bug) });
+            if (broken.Checker.Wrong.FirstOrDefault(document => document.IsStale) is not { } stale)
+                continue;
+            output.WriteLine($"Seed {seed}: {stale}");
+            var sound = new QueryCampaign();
+            sound.Run(seed, isByPartition: false, settings);
+            Assert.Empty(sound.Checker.Wrong);
+            return;
+        }
+        Assert.Fail($"{Seeds} seeds with {bug} looked right.");
     }
 
     /// <summary>A sole owner reads the ends from its own memory, and its runner has reached them.</summary>
@@ -43,7 +67,8 @@ public sealed class CurrentQueryHistoryTests
     public void Replaced_owner_gives_stale_results_only_if_it_trusts_its_dead_lease(bool trusts)
     {
         var settings = s_calm with { IsSpread = false, HasLinks = false, Bug = trusts ? ClusterBug.TrustedDeadLease : ClusterBug.None };
-        SimulatedCluster.Run(1, Builder(isByPartition: false), async cluster =>
+        var checker = new CurrentQueryChecker(recent: 1);
+        SimulatedCluster.Run(1, QueryCampaign.Builder(isByPartition: false), async cluster =>
         {
             var former = await cluster.RestAsync();
             cluster.Nodes.Single(node => node.Book == former).ExpireUnnoticed(TimeSpan.FromMinutes(1));
@@ -51,22 +76,21 @@ public sealed class CurrentQueryHistoryTests
                 await Task.Delay(TimeSpan.FromMilliseconds(10), cluster.Time);
             var successor = cluster.Books.First(book => book != former && book.Partitions.All(each => each.IsOwned));
             await successor.Admin.PauseConsumerAsync("numbers", "so that the shared sink does not get the command");
-            Assert.IsType<Outcome.Accepted>(await successor.SendAsync(new Ring(1, 1), cluster.NewId()));
-            _acknowledged.Add((1, 1));
-            await QueryAsync(former.ReadModel<Chain>());
+            await checker.SendAsync(["1"], () => successor.SendAsync(new Ring(1, 1), cluster.NewId()).AsTask());
+            await checker.QueryAsync("former owner", keys => QueryCampaign.ReadAsync(former.ReadModel<Chain>(), keys));
         }, settings);
 
-        Assert.Equal(trusts ? 1 : 0, _stale.Count);
+        Assert.Equal(trusts ? 1 : 0, checker.Wrong.Count);
     }
 
     [Theory, InlineData(16), InlineData(64)]
     public void Lone_query_costs_one_request_to_each_silo_however_many_partitions_there_are(int partitions)
     {
-        const int Silos = 4, KindAt = 17, TicketBytes = 16;
+        const int Nodes = 4, KindAt = 17, TicketBytes = 16;
         var requests = 0;
         var settings = s_calm with
         {
-            Nodes = Silos, Partitions = partitions,
+            Nodes = Nodes, Partitions = partitions,
             TamperWithFrame = frame =>
             {
                 requests += LetterFrame.Read(frame).Letters.Count(letter => letter.Kind == LetterKind.Request
@@ -75,9 +99,9 @@ public sealed class CurrentQueryHistoryTests
                 return frame;
             },
         };
-        SimulatedCluster.Run(1, Builder(isByPartition: false), async cluster =>
+        SimulatedCluster.Run(1, QueryCampaign.Builder(isByPartition: false), async cluster =>
         {
-            while (cluster.Books.Count(book => book.Partitions.Count(each => each.IsOwned) >= partitions / Silos / 2) < Silos)
+            while (cluster.Books.Count(book => book.Partitions.Count(each => each.IsOwned) >= partitions / Nodes / 2) < Nodes)
                 await Task.Delay(TimeSpan.FromSeconds(5), cluster.Time);
             await Task.Delay(TimeSpan.FromMinutes(1), cluster.Time);
             await cluster.SendAsync(new RingBoth(1, 2, 1));
@@ -86,70 +110,15 @@ public sealed class CurrentQueryHistoryTests
                 await silo.ReadModel<Chain>().GetAsync("1");
                 requests = 0;
                 Assert.Equal(2, (await silo.ReadModel<Chain>().GetAsync("1"))!.Count);
-                Assert.InRange(requests, Silos - 1, Silos);
+                Assert.InRange(requests, Nodes - 1, Nodes);
             }
         }, settings);
     }
 
-    private static DaybookBuilder Builder(bool isByPartition)
+    private static ClusterSettings SettingsOf(string hosting) => (hosting switch
     {
-        var builder = new DaybookBuilder().AddHandlers(typeof(Bells));
-        return isByPartition ? builder.AddProjection<NumbersByPartition, Chain>() : builder.AddProjection<Numbers, Chain>();
-    }
-
-    private Task RunAsync(SimulatedCluster cluster, Func<IReadModel<Chain>, IReadModel<Chain>> choose)
-    {
-        _acknowledged.Clear();
-        return cluster.RunClientsAsync(Clients, async client =>
-        {
-            for (var step = 0; step < Steps; step++)
-            {
-                var number = (client * Steps) + step;
-                var command = Bells.Any(cluster.Random, number);
-                Assert.IsType<Outcome.Accepted>(await cluster.SendAsync(command));
-                _acknowledged.Add((number, command is RingBoth ? 2 : 1));
-                if (cluster.Nodes[cluster.Random.Next(cluster.Nodes.Count)] is { Book: { } book } node)
-                    await UnlessGoneAsync(QueryAsync(choose(book.ReadModel<Chain>())), node.Gone);
-                await Task.Delay(TimeSpan.FromMilliseconds(cluster.Random.Next(400)), cluster.Time);
-            }
-        });
-    }
-
-    private static async Task UnlessGoneAsync(Task query, CancellationToken gone)
-    {
-        try
-        {
-            await query.WaitAsync(gone);
-        }
-        catch (OperationCanceledException) when (gone.IsCancellationRequested)
-        {
-        }
-    }
-
-    /// <summary>A refusal is no stale result.</summary>
-    private async Task QueryAsync(IReadModel<Chain> model)
-    {
-        var expected = _acknowledged.TakeLast(Recent).ToList();
-        try
-        {
-            var found = await model.GetManyAsync([.. expected.Select(each => $"{each.Number}")]);
-            _answered++;
-            _stale.AddRange(expected.Where(each => found.GetValueOrDefault($"{each.Number}")?.Count != each.Events)
-                .Select(each => $"{each}"));
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.Unavailable or ErrorCode.Closed)
-        {
-        }
-    }
-
-    /// <summary>Counts the events of each command.</summary>
-    [Projection("numbers")]
-    private class Numbers : ChainProjection, IDocumentProjection<Chain>
-    {
-        IEnumerable<string> IDocumentProjection<Chain>.KeysOf(ProjectedEvent projected) =>
-            projected.Body is Rang rang ? [$"{rang.Command}"] : [];
-    }
-
-    [Projection("numbers", Order = ProjectionOrder.ByPartition)]
-    private sealed class NumbersByPartition : Numbers;
+        Silos => s_silos,
+        Leases => s_silos with { HasLinks = false },
+        _ => new ClusterSettings { Forwards = true, Partitions = 4 },
+    }) with { FaultEvery = TimeSpan.FromSeconds(2) };
 }
