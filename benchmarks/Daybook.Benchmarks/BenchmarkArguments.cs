@@ -52,6 +52,9 @@ internal sealed record BenchmarkArguments
     /// <summary>Whether the projections of <c>simulated-application</c> run by partition instead of in the book's order.</summary>
     public bool ByPartition { get; init; }
 
+    /// <summary>After how many commands a client of <c>simulated-application</c> makes a current query; null if replies wait.</summary>
+    public int? QueryEvery { get; init; }
+
     /// <summary>Whether <c>simulated-application</c> measures only its rate, and no counts.</summary>
     public bool RateOnly { get; init; }
 

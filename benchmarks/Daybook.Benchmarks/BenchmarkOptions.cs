@@ -42,6 +42,8 @@ internal sealed class BenchmarkOptions
     private readonly Option<int> _warehouses = Positive("--warehouses", "How many warehouses order entry has.", s_default.Warehouses);
     private readonly Option<bool> _byPartition =
         new("--by-partition") { Description = "The projections of simulated-application give up the book's order." };
+    private readonly Option<int> _queryEvery =
+        Positive("--query-every", "No reply of simulated-application waits, and each client queries after this many commands.", 0);
     private readonly Option<bool> _rateOnly = new("--rate-only") { Description = "simulated-application leaves out the counts." };
     private readonly Option<long> _events = Positive("--events", "How many events a book is filled with.", 0L);
     private readonly Option<long[]> _counts = new("--count") { HelpName = "N", AllowMultipleArgumentsPerToken = true,
@@ -90,7 +92,7 @@ internal sealed class BenchmarkOptions
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
             _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing, _byPartition, _rateOnly,
-            _siloWarmUp, _warehouses,
+            _siloWarmUp, _warehouses, _queryEvery,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -114,6 +116,7 @@ internal sealed class BenchmarkOptions
             "--budget and --store apply only to application.",
         { TimeOrdered: true, Scenario: not "payments" } => "--time-ordered applies only to payments.",
         { ByPartition: true, Scenario: not "simulated-application" } => "--by-partition applies only to simulated-application.",
+        { QueryEvery: not null, Scenario: not "simulated-application" } => "--query-every applies only to simulated-application.",
         { RateOnly: true, Scenario: not "simulated-application" } => "--rate-only applies only to simulated-application.",
         { Accounts: < 2, Scenario: "simulated-application" } => "simulated-application needs at least 2 --accounts.",
         _ when arguments.Counts.Any(count => count <= 0) => "--count needs numbers greater than 0.",
@@ -142,6 +145,7 @@ internal sealed class BenchmarkOptions
         Warehouses = words.GetValue(_warehouses),
         Nodes = words.GetValue(_nodes),
         ByPartition = words.GetValue(_byPartition),
+        QueryEvery = words.GetValue(_queryEvery) is var commands and > 0 ? commands : null,
         RateOnly = words.GetValue(_rateOnly),
         Events = words.GetValue(_events) is var events and > 0 ? events : null,
         Counts = words.GetRequiredValue(_counts),

@@ -29,9 +29,34 @@ public sealed class SimulatedApplicationTests(ITestOutputHelper output)
             () => Assert.InRange(counts.IdleLettersPerMinute, 1, idleLetters),
             () => Assert.InRange(counts.LoneLetters, 1, loneLetters),
             () => Assert.InRange(counts.LoneCoordinatorWrites, double.MinValue, loneWrites),
+            () => Assert.InRange(counts.LoneQueryLetters, 2 * (s_small.Nodes - 1), 2.5 * s_small.Nodes),
             () => Assert.InRange(counts.CoordinatorWritesPerSecond.Values.Sum(), 1, writes),
             () => Assert.InRange(counts.SlowCreations, 0.01, slowCreations),
             () => Assert.InRange(counts.MovedAtJoin, 1, moves));
+    }
+
+    /// <summary>It needs a request and a response for each other silo.</summary>
+    [Theory, Soak, InlineData(256), InlineData(1024)]
+    public void Lone_query_on_24_silos_costs_at_most_60_letters(int partitions)
+    {
+        var letters = ApplicationCounts.MeasureLoneQuery(s_small with { Nodes = 24, Partitions = partitions });
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{letters}"));
+
+        Assert.InRange(letters, 2 * 23, 60);
+    }
+
+    /// <summary>A run throws if a query lacks its client's command.</summary>
+    [Fact]
+    public void Clients_that_query_less_often_send_more_commands()
+    {
+        static ApplicationRate With(int every) => ApplicationRate.Measure(
+            s_small with { Nodes = 2, Partitions = 4, InFlight = 16, QueryEvery = every }, () => TimeSpan.FromMicroseconds(10));
+
+        var always = With(1);
+        var rarely = With(10);
+
+        Assert.Equal(0, always.Failed + rarely.Failed);
+        Assert.InRange(rarely.PerSecond / always.PerSecond, 1.2, 100);
     }
 
     /// <summary>A new account needs only its own partition and the home of its id.</summary>

@@ -31,7 +31,8 @@ if (args is [DefaultNode.Mode, var deployment, var ensemble, var readModels, var
 
 // A silo for tests to stop and kill. Its arguments: ZooKeeper, the cluster, the ports where silos and clients reach it, and those where it
 // listens. Before a port there may be an address: "10.0.0.1:11111". If the silo is to own partitions of a book, a PostgreSQL follows, or ""
-// for a book without read models, then its folder of plugins (see PluginConsole) or "", its placement rule, and a BookieDetour.
+// for a book without read models, then its folder of plugins (see PluginConsole) or "", its placement rule, a BookieDetour, and
+// "queries" for a QueryConsole.
 // It prints "port status" of every silo whenever the members change, and "owns 1 2 5" whenever its partitions do. Orleans' own ways to
 // notice a change would take more than an hour: probes, gossip and reading the table at intervals.
 if (args is [StormReplica.Mode, var database, var spreads, var rule, var port, var advertised, var listening])
@@ -69,6 +70,8 @@ if (args.Length > 6)
             book.UsePlacement(PlacementRule.Parse(args[8]));
         if (args.Length > 9)
             book.DetourBookies(zooKeeper, cluster, args[9]);
+        if (args is [.., QueryConsole.Mode])
+            book.AddProjection<PurseCounts, PurseCount>();
         if (Environment.GetEnvironmentVariable(HaltingCoordinator.Setting) is not null)
             book.HaltMoves(zooKeeper, cluster);
     });
@@ -79,6 +82,8 @@ if (host.Services.GetService<IBookStatus>() is { } status)
     _ = PrintPartitionsAsync(status);
 if (host.Services.GetService<IPlugins>() is { } plugins)
     _ = PluginConsole.RunAsync(host.Services.GetRequiredService<IDaybook>(), plugins);
+if (args is [.., QueryConsole.Mode])
+    _ = Task.Run(() => QueryConsole.RunAsync(host.Services));
 await host.WaitForShutdownAsync();
 
 static IPEndPoint Place(string text) =>

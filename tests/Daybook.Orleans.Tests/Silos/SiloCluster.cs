@@ -18,6 +18,7 @@ internal sealed class SiloCluster : IAsyncDisposable
 
     private readonly List<(FaultProxy[] Bookies, FaultProxy Postgres)> _links = [];
     private int _brokenLinks;
+    private bool _answersQueries;
     private IHost _client;
     private PlacementRule _rule;
 
@@ -50,10 +51,13 @@ internal sealed class SiloCluster : IAsyncDisposable
     /// <summary>The read model of orders as the client has it.</summary>
     public IReadModel<EventCount> Counts => _client.Services.GetRequiredService<IReadModel<EventCount>>();
 
-    public static async Task<SiloCluster> StartAsync(PlacementRule rule)
+    /// <param name="rule">The placement rule of the book.</param>
+    /// <param name="answersQueries">Whether each silo has a <see cref="QueryConsole"/>.</param>
+    public static async Task<SiloCluster> StartAsync(PlacementRule rule, bool answersQueries = false)
     {
         var cluster = new SiloCluster(await ZooKeeperEnsemble.StartAsync(size: Size),
             await PostgresServer.StartAsync(new() { Settings = new Dictionary<string, string> { ["max_connections"] = "400" } }), rule);
+        cluster._answersQueries = answersQueries;
         var zooKeeper = cluster.ZooKeeper.ConnectString;
         cluster.Bookies = [await BookieProcess.StartAsync(zooKeeper),
             .. await Task.WhenAll(Enumerable.Range(1, Size - 1).Select(_ => BookieProcess.StartAsync(zooKeeper)))];
@@ -126,7 +130,8 @@ internal sealed class SiloCluster : IAsyncDisposable
     private Task<SiloProcess> StartSiloAsync(int index) => SiloProcess.StartAsync(
         ZooKeeper.ConnectString, _name,
         ReadModels.Replace($"Port={Postgres.Port}", $"Port={_links[index].Postgres.Port}", StringComparison.Ordinal), "", $"{_rule}",
-        string.Join(',', Bookies.Zip(_links[index].Bookies, (bookie, link) => $"{bookie.Port}={link.Port}")));
+        string.Join(',', Bookies.Zip(_links[index].Bookies, (bookie, link) => $"{bookie.Port}={link.Port}")),
+        _answersQueries ? QueryConsole.Mode : "");
 
     /// <summary>A client of silos.</summary>
     /// <param name="zooKeeper">Where they are.</param>

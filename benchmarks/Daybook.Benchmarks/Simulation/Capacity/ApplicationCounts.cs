@@ -7,6 +7,7 @@ namespace Daybook.Benchmarks.Simulation.Capacity;
 internal sealed record ApplicationCounts
 {
     private const int LoneDeposits = 5;
+    private const int LoneQueries = 5;
     private const int CommandsPerSecond = 50;
     private const int CreationsPerSecond = 40;
 
@@ -29,6 +30,9 @@ internal sealed record ApplicationCounts
     public required IReadOnlyDictionary<string, double> LoneLettersByKind { get; init; }
 
     public required double LoneCoordinatorWrites { get; init; }
+
+    /// <summary>The letters that a current query causes in an idle book.</summary>
+    public required double LoneQueryLetters { get; init; }
 
     /// <summary>The writes a second under a light load of all kinds of commands, by the first segment of their keys.</summary>
     public required IReadOnlyDictionary<string, double> CoordinatorWritesPerSecond { get; init; }
@@ -60,6 +64,7 @@ internal sealed record ApplicationCounts
             LoneCoordinatorWrites =
                 ((double)lone.CoordinatorWrites.Values.Sum() / LoneDeposits) - (idle.CoordinatorWrites.Values.Sum() * idleShareOfLone),
             CoordinatorWritesPerSecond = loaded.CoordinatorWrites.ToDictionary(each => each.Key, each => each.Value / period.TotalSeconds),
+            LoneQueryLetters = await CountLoneQueryAsync(cluster, callers),
             SlowCreations = await KillAsync(cluster, callers),
             MovedAtJoin = await JoinAsync(cluster),
         };
@@ -67,6 +72,25 @@ internal sealed record ApplicationCounts
 
     /// <summary>Measures only <see cref="SlowCreations"/>.</summary>
     public static double MeasureSlowCreations(BenchmarkArguments arguments) => SiloCluster.Run(arguments, KillAsync);
+
+    /// <summary>Measures only <see cref="LoneQueryLetters"/>.</summary>
+    public static double MeasureLoneQuery(BenchmarkArguments arguments) => SiloCluster.Run(arguments, CountLoneQueryAsync);
+
+    /// <summary>Compares two quiet periods, of which the second has queries from several silos.</summary>
+    private static async Task<double> CountLoneQueryAsync(SiloCluster cluster, ClubCallers callers)
+    {
+        await cluster.DelayAsync(s_quiet);
+        var idle = await cluster.CountAsync(() => cluster.DelayAsync(s_quiet));
+        var queried = await cluster.CountAsync(async () =>
+        {
+            for (var i = 0; i < LoneQueries; i++)
+            {
+                var query = callers.QueryAsync(cluster.Members[i % cluster.Members.Count]);
+                await Task.WhenAll(query, cluster.DelayAsync(s_quiet / LoneQueries));
+            }
+        });
+        return (double)(queried.Letters - idle.Letters) / LoneQueries;
+    }
 
     private static async Task SendLoneDepositsAsync(SiloCluster cluster, ClubCallers callers)
     {

@@ -52,7 +52,7 @@ internal sealed record ApplicationRate(double PerSecond, int Failed, TimeSpan Ea
         {
             _cluster = cluster;
             _callers = callers;
-            _clients = [.. Enumerable.Range(0, clients).Select(client => RunAsync(cluster.Members[client % cluster.Members.Count]))];
+            _clients = [.. Enumerable.Range(0, clients).Select(RunAsync)];
             Array.ForEach(_clients, cluster.Watch);
         }
 
@@ -72,22 +72,28 @@ internal sealed record ApplicationRate(double PerSecond, int Failed, TimeSpan Ea
                 await _cluster.DelayAsync(TimeSpan.FromMilliseconds(1));
         }
 
-        private async Task RunAsync(TimedSilo silo)
+        /// <summary>Each client begins at another count, so that they do not all query at once.</summary>
+        private async Task RunAsync(int client)
         {
-            while (!_isStopping)
+            var silo = _cluster.Members[client % _cluster.Members.Count];
+            for (var count = client / _cluster.Members.Count; !_isStopping; count++)
             {
-                if (await TrySendAsync(silo))
+                if (await TrySendAsync(silo, count))
                     _accepted++;
                 else
                     _failed++;
             }
         }
 
-        private async Task<bool> TrySendAsync(TimedSilo silo)
+        private async Task<bool> TrySendAsync(TimedSilo silo, int count)
         {
             try
             {
-                return await _callers.SendAsync(silo, _callers.NextKind()) is Outcome.Accepted;
+                var kind = _callers.NextKind();
+                var sending = _cluster.Arguments.QueryEvery is not { } every ? _callers.SendAsync(silo, kind)
+                    : count % every == 0 ? _callers.SendAndQueryAsync(silo, kind)
+                    : _callers.SendAsync(silo, kind, ClubCallers.Unwaited);
+                return await sending is Outcome.Accepted;
             }
             catch (DaybookException e) when (e.IsTransient)
             {

@@ -5,7 +5,7 @@ namespace Daybook.Benchmarks.Simulation.Capacity;
 
 internal static partial class Club
 {
-    private sealed record Balance(long Amount);
+    private sealed record Balance(long Amount, long Version);
 
     private sealed record Contact(string Email);
 
@@ -17,7 +17,7 @@ internal static partial class Club
         public IEnumerable<string> KeysOf(ProjectedEvent e) => e.Body is Opened or Booked ? [e.Recorded.Stream.Value] : [];
 
         public Balance? Apply(string key, Balance? balance, ProjectedEvent e) =>
-            e.Body is Booked booked ? new(balance!.Amount + booked.Amount) : new(0);
+            new(e.Body is Booked booked ? balance!.Amount + booked.Amount : 0, e.Recorded.Version.Value);
     }
 
     [Projection("contacts")]

@@ -53,6 +53,11 @@ internal static partial class Club
             _ => book.SendAsync(new Hold(key), id, options),
         };
 
+    /// <summary>Makes a current query for the balance of an account.</summary>
+    /// <returns>The version of the account's last booking; 0 if the read model does not have it.</returns>
+    public static async ValueTask<long> ShownVersionAsync(Book book, string account) =>
+        (await book.ReadModel<Balance>().GetAsync(StreamId.For("account", account).Value))?.Version ?? 0;
+
     /// <summary>Whether the read model shows an account's present balance.</summary>
     public static async Task<bool> ShowsBalanceAsync(Book book, string account)
     {

@@ -31,10 +31,26 @@ internal sealed class ClubCallers(SiloCluster cluster, int accounts)
     /// <summary>Sends a command for random aggregates, and continues in the silo.</summary>
     public Task<Outcome> SendAsync(TimedSilo silo, ClubCommand kind, CommandOptions? options = null)
     {
-        var first = _random.Next(accounts);
-        var second = (first + _random.Next(1, accounts)) % accounts;
-        var key = kind is ClubCommand.Open or ClubCommand.Join ? $"new-{++_created}" : NameOf(first);
-        return SendAsync(silo, kind, key, NameOf(second), options);
+        var (key, other) = NextKeys(kind);
+        return SendAsync(silo, kind, key, other, options);
+    }
+
+    /// <summary>Sends a command whose reply does not wait, and then queries a balance. Throws if that lacks the command.</summary>
+    public async Task<Outcome> SendAndQueryAsync(TimedSilo silo, ClubCommand kind)
+    {
+        var (key, other) = NextKeys(kind);
+        var outcome = await SendAsync(silo, kind, key, other, Unwaited);
+        var shown = await Club.ShownVersionAsync(silo.Book, kind == ClubCommand.Join ? other : key);
+        if (kind is not (ClubCommand.Join or ClubCommand.Hold) && outcome is Outcome.Accepted accepted && shown < accepted.Version.Value)
+            throw new InvalidOperationException($"A query showed version {shown} of {key} after {accepted}.");
+        return outcome;
+    }
+
+    /// <summary>Queries a random balance from inside a silo.</summary>
+    public async Task QueryAsync(TimedSilo silo)
+    {
+        await silo.Process.YieldAsync();
+        await Club.ShownVersionAsync(silo.Book, NameOf(_random.Next(accounts)));
     }
 
     /// <summary>Starts commands at a fixed rate, on the living silos in turn, and does not wait for their responses.</summary>
@@ -69,6 +85,13 @@ internal sealed class ClubCallers(SiloCluster cluster, int accounts)
     }
 
     private static string NameOf(int account) => $"account-{account}";
+
+    private (string Key, string Other) NextKeys(ClubCommand kind)
+    {
+        var first = _random.Next(accounts);
+        var second = (first + _random.Next(1, accounts)) % accounts;
+        return (kind is ClubCommand.Open or ClubCommand.Join ? $"new-{++_created}" : NameOf(first), NameOf(second));
+    }
 
     private async Task<Outcome> SendAsync(TimedSilo silo, ClubCommand kind, string key, string other, CommandOptions? options)
     {

@@ -33,11 +33,13 @@ internal sealed class SimulatedApplicationScenario : IScenario
             .Add("idle_frames_per_minute", counts.IdleFramesPerMinute).Add("idle_letters_per_minute", counts.IdleLettersPerMinute)
             .Add("idle_status_calls_per_minute", counts.IdleStatusCallsPerMinute)
             .Add("lone_letters", counts.LoneLetters).Add("lone_coordinator_writes", counts.LoneCoordinatorWrites)
+            .Add("lone_query_letters", counts.LoneQueryLetters)
             .Add("coordinator_writes_per_s", counts.CoordinatorWritesPerSecond.Values.Sum())
             .Add("slow_creations_share", counts.SlowCreations)
             .Add("moved_at_join", counts.MovedAtJoin).Add("must_move_at_join", arguments.Partitions / arguments.Nodes).Print();
     }
 
     private static Report NewReport(BenchmarkArguments arguments) => new Report("simulated-application", arguments.Json)
-        .Add("nodes", arguments.Nodes).Add("partitions", arguments.Partitions).Add("by_partition", arguments.ByPartition ? 1 : double.NaN);
+        .Add("nodes", arguments.Nodes).Add("partitions", arguments.Partitions).Add("by_partition", arguments.ByPartition ? 1 : double.NaN)
+        .Add("query_every", arguments.QueryEvery ?? double.NaN);
 }
