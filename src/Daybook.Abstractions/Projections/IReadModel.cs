@@ -28,7 +28,7 @@ public interface IReadModel<TDocument>
     /// Returns the same read model for queries that may lack recent commands. They do not wait for the projection or for the owners of the
     /// book, so they also work while the projection is parked or paused. The default implementation returns this instance.
     /// </summary>
-    /// <remarks>They still fail while the read model is being built for the first time.</remarks>
+    /// <remarks>They still wait, and then fail, while the read model is being built, or is behind another of its versions.</remarks>
     IReadModel<TDocument> AllowStale() => this;
 
     /// <summary>Returns the document with the given key, or null if there is none.</summary>

@@ -43,6 +43,9 @@ internal sealed record VersionCheckpoint(
     /// <see cref="ProjectionAttribute.ServePreviousVersion"/> and <see cref="IComputedProjection.FormerVersion"/>.</summary>
     public bool IsLent { get; init; }
 
+    /// <summary>Whether the sink has a view without a version for the projection, and that shows this one.</summary>
+    public bool IsShown { get; init; }
+
     /// <summary>Whether what readers of the requested version select from does not exist.</summary>
     public bool IsMissing { get; init; }
 }

@@ -25,7 +25,9 @@ internal static class SqliteCodes
         session.Execute(
             "CREATE TABLE IF NOT EXISTS daybook_codes (projection TEXT NOT NULL, declared INTEGER NOT NULL, code INTEGER NOT NULL, " +
             "version INTEGER NOT NULL) STRICT");
-        session["INSERT INTO daybook_codes VALUES (?1, ?2, ?3, ?4)"]
-            .Bind(1, entry.Name).Bind(2, entry.Declared).Bind(3, entry.Code).Bind(4, entry.Version).Run();
+        Run("DELETE FROM daybook_codes WHERE (projection, declared, code, version) = (?1, ?2, ?3, ?4)");
+        Run("INSERT INTO daybook_codes VALUES (?1, ?2, ?3, ?4)");
+
+        void Run(string sql) => session[sql].Bind(1, entry.Name).Bind(2, entry.Declared).Bind(3, entry.Code).Bind(4, entry.Version).Run();
     }
 }

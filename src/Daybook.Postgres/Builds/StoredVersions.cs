@@ -58,7 +58,9 @@ internal static class StoredVersions
             then exists (select from pg_rewrite w join pg_depend d on d.classid = 'pg_rewrite'::regclass and d.objid = w.oid
                 where w.ev_class = to_regclass(k.live) and d.refobjid = to_regclass(k.shown))
             else false end,
-            c.version = k.version and p.kind <> '{ProjectionKind.Raw}' and to_regclass(k.live) is null
+            c.version = k.version and p.kind <> '{ProjectionKind.Raw}' and to_regclass(k.live) is null,
+            p.kind <> '{ProjectionKind.Raw}'
+                and c.version = (select b.version from {schema}.builds b where b.projection = k.name order by b.shown desc limit 1)
         from unnest($1::text[], $2::integer[], $3::text[], $4::text[]) as k (name, version, live, shown)
         join {schema}.projections p on p.name = k.name
         join {schema}.checkpoints c on c.projection = p.name and c.version = p.version and c.build = p.build
@@ -74,6 +76,7 @@ internal static class StoredVersions
         Error = Text(row, 7),
         IsLent = row.GetBoolean(9),
         IsMissing = row.GetBoolean(10),
+        IsShown = row.GetBoolean(11),
     };
 
     private static string? Text(NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetString(column);

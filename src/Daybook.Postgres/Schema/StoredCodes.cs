@@ -30,8 +30,9 @@ internal sealed class StoredCodes(PostgresDatabase database)
                 if (entries.Count == 0)
                     await CreateAsync(connection, token).ConfigureAwait(false);
                 await connection.ExecuteAsync(
-                    $"insert into {_schema}.codes (projection, declared, code, version) values ($1, $2, $3, $4)", token,
-                    entry.Name, entry.Declared, (long)entry.Code, entry.Version).ConfigureAwait(false);
+                    $"insert into {_schema}.codes (projection, declared, code, version) values ($1, $2, $3, $4) " +
+                    "on conflict (projection, declared, code, version) do update set added_at = default",
+                    token, entry.Name, entry.Declared, (long)entry.Code, entry.Version).ConfigureAwait(false);
                 return true;
             },
             token).ConfigureAwait(false);

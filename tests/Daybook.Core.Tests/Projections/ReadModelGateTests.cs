@@ -29,7 +29,7 @@ public sealed class ReadModelGateTests
             },
         };
 
-        await new ReadModelGate(s_read, sink, host, site).PassAsync(default);
+        await new ReadModelGate(s_read, sink, host, site).PassAsync(isStale: false, default);
 
         Assert.Equal(("lines", new Position(default, new JournalOffset(9))), Assert.Single(asked));
     }

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Daybook.Coordination;
 using Daybook.Core.Features;
+using Daybook.Core.Model;
 using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Testing.Time;
@@ -40,6 +41,56 @@ public sealed class ChangedCodeTests : IDisposable
         await VisitAsync<TenPoints>();
 
         Assert.Equal(60, (await VisitAsync<TenPoints>(guestsPerParty: 3)).Points);
+    }
+
+    [Theory, InlineData(typeof(ByTypeArgument)), InlineData(typeof(ByTypeName))]
+    public void Upcast_is_code_of_a_projection_that_casts_to_no_event(Type projection) => Assert.NotEqual(
+        ProjectionCode.Of(projection, Builder(1).BuildModel().Codec.Registered).Id,
+        ProjectionCode.Of(projection, Builder(3).BuildModel().Codec.Registered).Id);
+
+    [Fact]
+    public void Static_value_that_an_upcast_reads_is_code()
+    {
+        var before = Id();
+        Assert.Equal(before, Id());
+
+        Parties.Size = 4;
+
+        Assert.NotEqual(before, Id());
+
+        static uint Id() => ProjectionCode.Of(typeof(TenPoints), new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers))
+            .AddUpcast<PartyCame, GuestsCame>(_ => new(Parties.Size)).BuildModel().Codec.Registered).Id;
+    }
+
+    [Fact]
+    public void Computed_property_with_a_setter_is_code() =>
+        Assert.NotEqual(PropertyCode.Of(typeof(Doubled.Price)), PropertyCode.Of(typeof(Tripled.Price)));
+
+    [Fact]
+    public async Task After_a_rollback_the_attribute_keeps_the_read_model_of_the_release_that_runs()
+    {
+        _hasRetention = true;
+        await VisitAsync<TenPoints>();
+        await VisitAsync<TwoPoints>();
+        await VisitAndExpireAsync();
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => VisitAsync<TenByConvention>());
+
+        var running = ProjectionCode.Of(typeof(TenPoints), Builder(1).BuildModel().Codec.Registered).Id;
+        Assert.Contains($"[HarmlessChange(\"{running:x8}\"", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Projection_that_reads_its_own_model_as_it_is_does_not_wait_for_itself()
+    {
+        await VisitAsync<TenPoints>();
+        var opened = new TaskCompletionSource<Book>();
+        ReadsItself.Opened = opened.Task;
+        await using var book = await Builder(1).AddProjection<ReadsItself, Score>().OpenAsync();
+
+        opened.SetResult(book);
+
+        Assert.Equal(new Score(1), await book.ReadModel<Score>().GetAsync("ann"));
     }
 
     [Fact]
@@ -225,6 +276,57 @@ public sealed class ChangedCodeTests : IDisposable
 
     [Projection("points", Version = 2, Order = ProjectionOrder.ByPartition)]
     public sealed class PointsByPartition() : Points(10);
+
+    public static class Parties
+    {
+        public static int Size { get; set; } = 2;
+    }
+
+    public static class Doubled
+    {
+        public sealed record Price(int Net)
+        {
+            public int Gross { get => 2 * Net; init => _ = value; }
+        }
+    }
+
+    public static class Tripled
+    {
+        public sealed record Price(int Net)
+        {
+            public int Gross { get => 3 * Net; init => _ = value; }
+        }
+    }
+
+    [Projection("points")]
+    public sealed class ByTypeArgument : IDocumentProjection<Score>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => ["all"];
+
+        public Score? Apply(string key, Score? document, ProjectedEvent projected) => new(As<GuestsCame>(projected)?.Guests ?? 0);
+
+        private static T? As<T>(ProjectedEvent projected)
+            where T : class => projected.Body as T;
+    }
+
+    [Projection("points", Types = ["card.guests-came.v1"])]
+    public sealed class ByTypeName : IDocumentProjection<Score>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => ["all"];
+
+        public Score? Apply(string key, Score? document, ProjectedEvent projected) => new(projected.Body.GetHashCode());
+    }
+
+    [Projection("points", Version = 3)]
+    public sealed class ReadsItself : IDocumentProjection<Score>
+    {
+        public static Task<Book>? Opened { get; set; }
+
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) =>
+            Opened!.Result.ReadModel<Score>().AllowStale().GetAsync("nobody").AsTask().Result is null ? ["ann"] : [];
+
+        public Score? Apply(string key, Score? document, ProjectedEvent projected) => new(1);
+    }
 
     public abstract class Conventions : IDocumentProjection<Score>
     {

@@ -114,8 +114,9 @@ public sealed class NewVersionTests(DeployServer server, ITestOutputHelper outpu
         await back.BecomesAsync("progress", HealthStatus.Degraded);
 
         Assert.Contains("is catching up", await back.RefusesAsync(), StringComparison.Ordinal);
+        Assert.Equal(20, await back.Lines.Query().AllowStale().CountAsync());
         brake.Release();
-        Assert.Equal(40, await back.CountAsync(allowsStale: true));
+        await Wait.UntilAsync(async () => await back.CountAsync(allowsStale: true) == 40, "it had caught up");
     }
 
     [Fact]

@@ -34,6 +34,20 @@ public sealed class ChangedCodeTests(SharedPostgres postgres) : IDisposable
         Assert.Contains("Select from the view projection_scores", error.MessageText, StringComparison.Ordinal);
         await VisitAsync(database, builder => builder.AddTableProjection<TenPoints, Score>(), shown: "30");
         Assert.Equal("30", await Sql.QueryAsync(database, Declared));
+        Assert.Equal("1", await Sql.QueryAsync(database, "select version from daybook.codes order by added_at desc limit 1"));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task First_query_after_a_rollback_reads_the_version_that_was_replaced()
+    {
+        var database = await postgres.DatabaseAsync();
+        await VisitAsync(database, builder => builder.AddProjection<TenDocument, Score>());
+        await VisitAsync(database, builder => builder.AddProjection<TwoDocument, Score>());
+        await Sql.ExecuteAsync(database, "delete from daybook.runs"); // as when their reports have aged
+
+        await using var book = await Builder(database).AddProjection<TenDocument, Score>().OpenAsync();
+
+        Assert.Equal(20, (await book.ReadModel<Score>().GetAsync("ann"))!.Points);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -98,8 +112,10 @@ public sealed class ChangedCodeTests(SharedPostgres postgres) : IDisposable
     private async Task<int> VisitAsync(string database, Func<DaybookBuilder, DaybookBuilder> release, string? shown = null)
     {
         await using var book = await release(Builder(database)).OpenAsync();
-        await book.Projections.WaitForAsync("scores", await book.SendAsync(new Visit("ann"), new CommandId(Guid.NewGuid())));
-        await Wait.UntilAsync(async () => shown is null || await Sql.QueryAsync(database, Shown) == shown, $"the view showed {shown}");
+        await book.SendAsync(new Visit("ann"), new CommandId(Guid.NewGuid()));
+        await book.Projections.EnsureCaughtUpAsync("scores");
+        if (shown is not null)
+            Assert.Equal(shown, await Sql.QueryAsync(database, Shown));
         return book.Projections.Registered.Single().Version;
     }
 
@@ -145,6 +161,19 @@ public sealed class ChangedCodeTests(SharedPostgres postgres) : IDisposable
         public IEnumerable<RowChange<Rating>> ChangesOf(ProjectedEvent projected) =>
             projected.Body is Visited ? [RowChange.Set(new Rating(projected.Recorded.Stream.Key, 5))] : [];
     }
+
+    public abstract class Documents(int perVisit) : IDocumentProjection<Score>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [projected.Recorded.Stream.Key];
+
+        public Score? Apply(string key, Score? document, ProjectedEvent projected) => new(key, (document?.Points ?? 0) + perVisit);
+    }
+
+    [Projection("scores")]
+    public sealed class TenDocument() : Documents(10);
+
+    [Projection("scores")]
+    public sealed class TwoDocument() : Documents(2);
 
     public abstract class Raw(int perVisit) : IRawProjection
     {

@@ -5,6 +5,9 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>The simulation is trusted because it finds the faults that it was built for.</summary>
 public sealed class SeededFaultTests(ITestOutputHelper output)
 {
+    /// <summary>A fault that the engine has come to mask would otherwise keep the test running for hours.</summary>
+    private const int MostLives = 60;
+
     public static TheoryData<string> Faults => [.. SeededFault.All.Keys];
 
     [Theory, Soak]
@@ -15,7 +18,7 @@ public sealed class SeededFaultTests(ITestOutputHelper output)
         var (faulty, sound) = (new Campaign(fault), new Campaign(fault.Control));
         var seen = new List<string>();
 
-        var found = fault.Lives.Select(life => faulty.Run(life.Seed, life.Steps)).FirstOrDefault(failure =>
+        var found = fault.Lives.Take(MostLives).Select(life => faulty.Run(life.Seed, life.Steps)).FirstOrDefault(failure =>
         {
             seen.Add(failure?.Kind ?? "no failure");
             return failure?.Subject == fault.Subject && sound.Run(failure.Seed, failure.Steps) is null;

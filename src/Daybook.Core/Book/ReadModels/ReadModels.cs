@@ -70,8 +70,6 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
 
     public ReadModelPlan Plan => plan;
 
-    public BookClosing Closing => closing;
-
     /// <summary>The projections that replies wait for by default.</summary>
     public string[] Waited => _waited ?? (Opening.Value is { } opened
         ? _waited = [.. opened.Projections.Where(each => each.RepliesWait).Select(each => each.Writer.Projection.Name)]
@@ -116,7 +114,7 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
         await FollowAsync(projection, cancellationToken).ConfigureAwait(false);
         var gate = Opened().Gates.GetValueOrDefault(projection)
             ?? throw new DaybookException(ErrorCode.UnknownType, $"No projection '{projection}' was added to the book.");
-        await gate.Current.ConfirmAsync(cancellationToken).ConfigureAwait(false);
+        await gate.Current.ConfirmAsync(withView: true, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The gate of a read model of this process; null for any other name, and while their store cannot be opened.</summary>

@@ -16,11 +16,14 @@ internal sealed class PropertyCode
 
     private bool WithEnums { get; init; }
 
+    private bool WithSettable { get; init; }
+
     /// <param name="state">The type.</param>
     /// <param name="withEnums">Adds the members of enums, for a type that has no recorded shape.</param>
-    public static string Of(Type state, bool withEnums = false)
+    /// <param name="withSettable">False gives the text of 0.6.0, which took no property with a setter for a computed one.</param>
+    public static string Of(Type state, bool withEnums = false, bool withSettable = true)
     {
-        var code = new PropertyCode { WithEnums = withEnums };
+        var code = new PropertyCode { WithEnums = withEnums, WithSettable = withSettable };
         code.Describe(state);
         if (!TypeReflection.IsSupported)
             return code._text.ToString();
@@ -53,6 +56,9 @@ internal sealed class PropertyCode
         _text.Append('}');
     }
 
+    private bool IsComputed(PropertyInfo property) =>
+        !property.CanWrite || (WithSettable && TypeReflection.IsSupported && PlainGetter.FieldOf(property) is null);
+
     private void DescribeMembers(Type type)
     {
         var properties = type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(each => each.GetIndexParameters() is []);
@@ -60,7 +66,7 @@ internal sealed class PropertyCode
         {
             _text.Append(property.Name).Append(JsonMarks.Of(property)).Append(':');
             Describe(property.PropertyType);
-            if (property is { CanWrite: false, GetMethod: { } getter } && !KnownTypes.IsOfFramework(getter.DeclaringType!))
+            if (property.GetMethod is { } getter && !KnownTypes.IsOfFramework(getter.DeclaringType!) && IsComputed(property))
                 _getters.Add(getter);
         }
         foreach (var derived in type.GetCustomAttributes<JsonDerivedTypeAttribute>(inherit: false))

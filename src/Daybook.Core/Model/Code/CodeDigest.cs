@@ -61,6 +61,9 @@ internal sealed class CodeDigest
     /// <summary>The application's types that the code tests values for.</summary>
     public HashSet<Type> Tested { get; } = [];
 
+    /// <summary>The application's types that the code passes to generic methods and classes, which may test values for them.</summary>
+    public HashSet<Type> TypeArguments { get; } = [];
+
     /// <summary>The instance fields that the code uses, and whether it changes them outside a constructor.</summary>
     public Dictionary<FieldInfo, bool> IsChanged { get; } = [];
 

@@ -50,6 +50,7 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
         {
             var member = CodeReader.Resolve(method, each);
             Note(each.Code, member);
+            digest.TypeArguments.UnionWith(TypeArgumentsOf(member).Where(digest.Origin.IsOwn));
             if (member is FieldInfo field && digest.Origin.IsOwn(field.DeclaringType) && Counts(each, field))
                 digest.Counters.Add(MemberText.DefinitionOf(field));
             return digest.Members.Of(member);
@@ -59,6 +60,13 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
             return "unreadable";
         }
     }
+
+    private static Type[] TypeArgumentsOf(MemberInfo member) => member switch
+    {
+        MethodInfo called => [.. called.GetGenericArguments(), .. called.DeclaringType?.GenericTypeArguments ?? []],
+        ConstructorInfo constructor => constructor.DeclaringType!.GenericTypeArguments,
+        _ => [],
+    };
 
     private void Note(ILOpCode use, MemberInfo member)
     {

@@ -34,11 +34,11 @@ internal sealed record StateReadModel(Type State, string Name, ProjectionOrder O
         if (WhyRefused(aggregate, isTagged) is { } why)
             throw Refusal(why);
         var isByCommand = Order != ProjectionOrder.ByPartition || isTagged; // a tagged event comes with the partition of another aggregate
-        var properties = PropertyCode.Of(State);
         var order = isByCommand ? ProjectionOrder.ByCommand : ProjectionOrder.ByPartition;
-        return new(new ProjectionId(Name, VersionOf(isByCommand)), order, VersionOf(Order == ProjectionOrder.ByCommand || isTagged));
+        var former = VersionOf(Order == ProjectionOrder.ByCommand || isTagged, PropertyCode.Of(State, withSettable: false));
+        return new(new ProjectionId(Name, VersionOf(isByCommand, PropertyCode.Of(State))), order, former);
 
-        int VersionOf(bool byCommand)
+        int VersionOf(bool byCommand, string properties)
         {
             var text = string.Create(CultureInfo.InvariantCulture,
                 $"{aggregate.Category} {aggregate.BuiltFold.Written} {aggregate.ShapeFingerprint} {byCommand} {Revision} {properties}");

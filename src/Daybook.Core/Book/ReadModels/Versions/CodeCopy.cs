@@ -17,7 +17,7 @@ internal static class CodeCopy
 
     public static async Task AddAsync(StoredBook book, CodeEntry entry, CancellationToken cancellationToken)
     {
-        if (!(await ReadAsync(book, cancellationToken).ConfigureAwait(false)).Contains(entry))
+        if (!entry.IsLatestIn(await ReadAsync(book, cancellationToken).ConfigureAwait(false)))
             await s_record.ChangeAsync(book, found => Write(Parse(found), entry), cancellationToken).ConfigureAwait(false);
     }
 

@@ -84,7 +84,7 @@ internal sealed partial class CodeVersions : IVersionChoice
                 var others = entries.Where(entry => entry.Name == own.Name && entry.Version == own.Version
                     && (canRebuild || code.IsComparableTo(entry.Code))).ToList();
                 isTaken = others.Count > 0 && !others.Exists(entry => entry.Code == code.Id || code.Equal.Contains(entry.Code));
-                return isTaken || others.Contains(own) ? null : own;
+                return isTaken || own.IsLatestIn(entries) ? null : own;
             },
             cancellationToken).ConfigureAwait(false);
         if (isTaken)
@@ -101,8 +101,9 @@ internal sealed partial class CodeVersions : IVersionChoice
         var (cause, remedy) = canRebuild
             ? ("events have expired or were truncated", $", and run 'daybook projections accept {entry.Name}'")
             : ("it has tables of its own", "; the new version must start with empty tables");
-        return $"The code of projection {entry.Name} has changed, but it cannot be rebuilt by itself, because {cause}. To keep the read " +
-            $"model, and apply the new code only to later events, mark '{code.Class}' with {code.DeclarationFor(replaced!.Code)}. " +
+        var change = code.IsComparableTo(replaced!.Code) ? "has changed" : "differs between its Debug and Release builds";
+        return $"The code of projection {entry.Name} {change}, but it cannot be rebuilt by itself, because {cause}. To keep the read " +
+            $"model, and apply the new code only to later events, mark '{code.Class}' with {code.DeclarationFor(replaced.Code)}. " +
             $"To rebuild it, raise the Version in its [Projection] attribute{remedy}.";
     }
 

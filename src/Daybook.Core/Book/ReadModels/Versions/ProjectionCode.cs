@@ -24,12 +24,15 @@ internal sealed record ProjectionCode(Type Class, uint Id, uint[] Equal)
         var attribute = projection.GetCustomAttribute<ProjectionAttribute>()!;
         var origin = new CodeOrigin { IsTrusted = assembly => IsPackage(assembly, projection.Assembly) };
         var stored = ContractsOf(projection, origin).SelectMany(contract => contract.GenericTypeArguments).Distinct();
+        var (code, taken) = CodeDigest.Of([projection.Assembly], digest => Describe(digest, projection), origin);
+        taken.UnionWith(events.Types.Where(named => attribute.Types?.Contains(named.Key) == true).Select(named => named.Value));
         string[] parts =
         [
             Sorted(attribute.Categories),
             Sorted(attribute.Types),
             Sorted([.. stored.Select(type => PropertyCode.Of(type, withEnums: true))]),
-            CodeDigest.Of([projection.Assembly], digest => Describe(digest, projection, events), origin),
+            code,
+            CodeDigest.Of([projection.Assembly], digest => DescribeEvents(digest, taken, events), origin),
         ];
         var isDebug = projection.Assembly.GetCustomAttribute<DebuggableAttribute>() is { IsJITOptimizerDisabled: true };
         var id = (FoldIdentity.IdOf(string.Join('\n', parts), version: 1) & ~1u) | (isDebug ? 1u : 0u);
@@ -45,11 +48,22 @@ internal sealed record ProjectionCode(Type Class, uint Id, uint[] Equal)
     public string DeclarationFor(uint former) =>
         string.Create(CultureInfo.InvariantCulture, $"[HarmlessChange(\"{former:x8}\", \"{Id:x8}\")]");
 
-    /// <summary>Values are left out, apart from those that upcasts capture. A projection's static fields and services often differ
-    /// between starts, and must not rebuild it each time.</summary>
+    /// <summary>Includes the values that upcasts read, as a fold does, so that a read model changes with the aggregates.</summary>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    private static string Describe(CodeDigest digest, Type projection, RegisteredEvents events)
+    private static string DescribeEvents(CodeDigest digest, HashSet<Type> taken, RegisteredEvents events)
+    {
+        FoldCode.AddUpcastsAndEvents(digest, taken, events);
+        digest.Captured.Complete();
+        return digest.Finish();
+    }
+
+    /// <summary>Values are left out: a projection's static fields and services often differ between starts, and must not rebuild it each
+    /// time.</summary>
+    /// <returns>The code, and the types that it may take events as.</returns>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    private static (string Code, HashSet<Type> Taken) Describe(CodeDigest digest, Type projection)
     {
         var origin = digest.Origin;
         var implementations = ContractsOf(projection, origin).SelectMany(contract => projection.GetInterfaceMap(contract).TargetMethods);
@@ -63,8 +77,8 @@ internal sealed record ProjectionCode(Type Class, uint Id, uint[] Equal)
         var code = FoldText.None with { Text = digest.Finish() };
         if (FoldSurroundings.UsesReflection(code) || FoldSurroundings.UsesDynamic(code))
             AddConventions(digest, projection);
-        FoldCode.AddUpcastsAndEvents(digest, [.. digest.Tested], events);
-        return digest.Finish().Replace(digest.Members.NameOf(projection), "", StringComparison.Ordinal); // so that it can be renamed
+        var text = digest.Finish().Replace(digest.Members.NameOf(projection), "", StringComparison.Ordinal); // so that it can be renamed
+        return (text, [.. digest.Tested, .. digest.TypeArguments]);
     }
 
     /// <summary>Adds all methods of a class that may find them at run time, as Marten finds <c>Apply</c>, with the events that they take.

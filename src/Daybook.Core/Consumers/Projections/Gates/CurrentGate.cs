@@ -24,7 +24,7 @@ internal sealed class CurrentGate(ReadModelGate gate, ProjectionHost host, ReadM
         Patience = host.Context.Options.ReadModelWait,
     };
 
-    public ValueTask PassStaleAsync(CancellationToken cancellationToken) => gate.PassAsync(cancellationToken);
+    public ValueTask PassStaleAsync(CancellationToken cancellationToken) => gate.PassAsync(isStale: true, cancellationToken);
 
     public async ValueTask<JournalOffset[]> PassAsync(int reads, CancellationToken cancellationToken)
     {
@@ -32,16 +32,19 @@ internal sealed class CurrentGate(ReadModelGate gate, ProjectionHost host, ReadM
             throw Refusal("Its database does not have what the projection has written.", null);
         if (reads > 1)
             await _scheduler.DelayAsync(s_pauses.After(reads - 1), _time, cancellationToken).ConfigureAwait(false);
-        return await PassAsync(reads == 0 ? BuildTarget.Now : BuildTarget.ConfirmedNow, cancellationToken).ConfigureAwait(false);
+        return await PassAsync(reads == 0 ? BuildTarget.Now : BuildTarget.ConfirmedNow, withView: false, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>The same for a read that cannot check the stored position itself. A local file loses commits only when it is replaced.
     /// </summary>
-    public async ValueTask ConfirmAsync(CancellationToken cancellationToken)
+    /// <param name="withView">Whether the reader may use the view without a version.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async ValueTask ConfirmAsync(bool withView, CancellationToken cancellationToken)
     {
         var layout = gate.Layout;
         var isConfirmed = gate is { IsShared: false, Sampler: not null } && Interlocked.Read(ref _confirmedIn) == layout;
-        await PassAsync(isConfirmed ? BuildTarget.Now : BuildTarget.ConfirmedNow, cancellationToken).ConfigureAwait(false);
+        await PassAsync(isConfirmed ? BuildTarget.Now : BuildTarget.ConfirmedNow, withView, cancellationToken).ConfigureAwait(false);
         Interlocked.Exchange(ref _confirmedIn, layout);
     }
 
@@ -61,13 +64,13 @@ internal sealed class CurrentGate(ReadModelGate gate, ProjectionHost host, ReadM
     }
 
     /// <summary>Waits through transient errors, such as those of a failover.</summary>
-    private async ValueTask<JournalOffset[]> PassAsync(BuildTarget target, CancellationToken cancellationToken)
+    private async ValueTask<JournalOffset[]> PassAsync(BuildTarget target, bool withView, CancellationToken cancellationToken)
     {
         if (RunnerJob.IsInsideProjection)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"A projection cannot query the read model of {gate.Projection}: it might wait for itself, and a rebuild would see other " +
                 "documents. Implement ILookupProjection to read its own documents.");
-        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await gate.PassAsync(isStale: false, cancellationToken).ConfigureAwait(false);
         using var late = new CancellationTokenSource(site.RequestTimeout, _time);
         using var cancelling = cancellationToken.UnsafeRegister(static late => ((CancellationTokenSource)late!).Cancel(), late);
         DaybookException? last = null;
@@ -75,7 +78,10 @@ internal sealed class CurrentGate(ReadModelGate gate, ProjectionHost host, ReadM
         {
             try
             {
-                return await ReachShownAsync(target, late.Token).ConfigureAwait(false);
+                var stored = await ReachShownAsync(target, late.Token).ConfigureAwait(false);
+                if (withView && gate.Sampler?.Last is { HasRival: true } or { ShownInstead: [_, ..] })
+                    await ReachViewAsync(late.Token).ConfigureAwait(false);
+                return stored;
             }
             catch (OperationCanceledException) when (late.IsCancellationRequested)
             {
@@ -94,6 +100,23 @@ internal sealed class CurrentGate(ReadModelGate gate, ProjectionHost host, ReadM
         cancellationToken.ThrowIfCancellationRequested();
         var cause = last?.Message ?? host.RunsOf(gate.Projection.Name).Values.Select(run => run.Error).OfType<string>().FirstOrDefault();
         throw Refusal($"It has not caught up within {site.RequestTimeout.TotalSeconds:0.###} s (option RequestTimeout). {cause}", last);
+    }
+
+    /// <summary>Waits until the view without a version shows this one, or a running one that has all that this one has stored.</summary>
+    private async ValueTask ReachViewAsync(CancellationToken token)
+    {
+        var first = await gate.Sampler!.NowAsync(token).ConfigureAwait(false);
+        var survey = first;
+        for (var attempt = 1; survey.ShownInstead is [var shown, ..]; attempt++)
+        {
+            if (!survey.Running.Contains(shown.Projection))
+                throw new DaybookException(ErrorCode.Unavailable, $"Its view still shows version {shown.Projection.Version}, which no " +
+                    "process runs. The view is switched when this release owns the book, or with 'daybook projections switch'.");
+            if (survey.ShownInstead.All(each => !(each.Next < first.OwnOn(each.Partition)?.Next)))
+                return;
+            await _scheduler.DelayAsync(s_pauses.After(attempt), _time, token).ConfigureAwait(false);
+            survey = await gate.Sampler.NowAsync(token).ConfigureAwait(false);
+        }
     }
 
     private async ValueTask<JournalOffset[]> ReachShownAsync(BuildTarget target, CancellationToken cancellationToken)

@@ -77,5 +77,6 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
         return await _queried.SumAsync(plan, property, cancellationToken).ConfigureAwait(false);
     }
 
-    private ValueTask PassAsync(CancellationToken token) => isStale ? gate.PassAsync(token) : gate.Current.ConfirmAsync(token);
+    private ValueTask PassAsync(CancellationToken token) =>
+        isStale ? gate.PassAsync(isStale, token) : gate.Current.ConfirmAsync(withView: false, token);
 }

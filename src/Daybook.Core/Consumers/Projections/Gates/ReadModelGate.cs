@@ -58,11 +58,13 @@ internal sealed class ReadModelGate
         || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < (Sampler.IsBusy ? s_trustedWhileRenewed : s_trusted));
 
     /// <summary>Returns when the read model may be read.</summary>
+    /// <param name="isStale">Whether the reader accepts a read model that was complete once, and is catching up.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up.</exception>
-    public ValueTask PassAsync(CancellationToken cancellationToken) =>
-        _site.ConfirmBook is { } confirm ? PassInClientAsync(confirm(cancellationToken), cancellationToken)
-        : IsTrusted ? default
-        : WaitAsync(null, cancellationToken);
+    public ValueTask PassAsync(bool isStale, CancellationToken cancellationToken) =>
+        _site.ConfirmBook is { } confirm ? PassInClientAsync(confirm(cancellationToken), isStale, cancellationToken)
+        : IsTrusted || RunnerJob.IsInside(Projection.Name) ? default
+        : WaitAsync(null, isStale, cancellationToken);
 
     /// <summary>The error for a client whose read model was built from another book; null if it was not.</summary>
     public DaybookException? MismatchIn(VersionSurvey survey, Guid book) => survey.BookOtherThan(book) is not { } other ? null
@@ -77,14 +79,14 @@ internal sealed class ReadModelGate
         return _judge.LagOf([], survey, survey, isFirst: true) is { Kind: not LagKind.Trailing } lag ? lag : null;
     }
 
-    private async ValueTask PassInClientAsync(ValueTask<Guid> confirming, CancellationToken cancellationToken)
+    private async ValueTask PassInClientAsync(ValueTask<Guid> confirming, bool isStale, CancellationToken cancellationToken)
     {
         var book = await confirming.ConfigureAwait(false);
         if (!IsTrusted)
-            await WaitAsync(book, cancellationToken).ConfigureAwait(false);
+            await WaitAsync(book, isStale, cancellationToken).ConfigureAwait(false);
     }
 
-    private async ValueTask WaitAsync(Guid? book, CancellationToken cancellationToken)
+    private async ValueTask WaitAsync(Guid? book, bool isStale, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(_patience, _time);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
@@ -95,7 +97,7 @@ internal sealed class ReadModelGate
         {
             var attachments = _host.Attachments;
             (var lag, first) = await JudgeAsync(book, first, late.IsCancellationRequested, cancellationToken).ConfigureAwait(false);
-            if (lag is null)
+            if (lag is null || (isStale && lag.WasComplete))
                 return;
             if (lag == s_unnoticed)
             {
@@ -129,11 +131,16 @@ internal sealed class ReadModelGate
         }
         var lag = now.IsBorrowing ? _judge.BorrowedLagOf(now) : _judge.LagOf(runs, now, first ?? now, isFirst: !_hasPassed);
         _announcement.Observe(now);
-        if (lag is null && !_hasPassed && now is { IsBorrowing: false, HasRival: true } && !_announcement.IsNoticed && !isLate)
+        if (lag is null && !_hasPassed && !isLate && IsUnnoticed(now))
             return (s_unnoticed, null);
         _isTrusted &= lag is null;
         return (lag ?? Pass(began, layout, isLasting: now is { HasRival: false, IsBorrowing: false }), first ?? now);
     }
+
+    /// <summary>The view of a version that was replaced fails until the sink lists its runner.</summary>
+    private bool IsUnnoticed(VersionSurvey now) => now is { IsBorrowing: false, HasRival: true }
+        ? !_announcement.IsNoticed
+        : now is { ShownInstead: [_, ..], IsAnnounced: false };
 
     /// <summary>Null if the sink fails. The read then reports that itself, if the failure concerns the documents too.</summary>
     private async ValueTask<VersionSurvey?> TrySurveyAsync(VersionSampler sampler, CancellationToken cancellationToken)

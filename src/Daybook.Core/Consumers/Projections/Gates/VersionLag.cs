@@ -26,8 +26,12 @@ internal sealed record VersionLag(LagKind Kind, PartitionId Partition, string Re
     /// <summary>Whether this process owns the partition.</summary>
     public bool IsLocal { get; init; }
 
+    /// <summary>Whether the version only has a backlog: it has been complete, and no other one has shown more.</summary>
+    public bool WasComplete { get; init; }
+
     /// <summary>The worst of some lags; null if there is none.</summary>
-    public static VersionLag? WorstOf(IEnumerable<VersionLag?> lags) => lags.OfType<VersionLag>().MaxBy(lag => lag.Kind);
+    public static VersionLag? WorstOf(IEnumerable<VersionLag?> lags) =>
+        lags.OfType<VersionLag>().MaxBy(lag => (!lag.WasComplete, lag.Kind));
 }
 
 /// <summary>What is known about one version on one partition, and the rule that decides whether it may be read.</summary>
@@ -65,12 +69,13 @@ internal readonly struct VersionPosition(PartitionId partition, VersionCheckpoin
             return Behind("was lost in its database, and has not been rebuilt", null);
         if (!IsFollowing && stored?.HasCaughtUp != true)
             return Behind("is being built", run?.TakenOverAt);
-        if (isFirst && (At < vacancy?.End || (IsOnItsWay && !IsFollowing)))
-            return Behind("is catching up", run?.TakenOverAt);
         // A version that follows the journal has passed every one that stands still, even if the journal has lost records since.
-        return others.LeaderOn(partition, mustRun: IsFollowing) is { } leader && At < leader.Next
+        var trailing = others.LeaderOn(partition, mustRun: IsFollowing) is { } leader && At < leader.Next
             ? Behind($"is behind version {leader.Projection.Version}", leader.Next, IsFollowing ? LagKind.Trailing : LagKind.Filling)
             : null;
+        return isFirst && (At < vacancy?.End || (IsOnItsWay && !IsFollowing))
+            ? Behind("is catching up", run?.TakenOverAt) with { WasComplete = trailing is null }
+            : trailing;
     }
 
     private VersionLag Behind(string what, JournalOffset? needed, LagKind usual = LagKind.Filling)

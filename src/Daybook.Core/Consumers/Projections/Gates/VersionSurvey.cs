@@ -19,12 +19,16 @@ internal sealed class VersionSurvey
         _lent = byOwner[false].Where(each => each.IsLent).ToDictionary(each => each.Partition);
         _others = others.ToLookup(each => each.Partition);
         _unfinished = [.. others.Where(each => !each.HasCaughtUp).Select(each => each.Projection.Version)];
+        ShownInstead = IsBorrowing ? [] : [.. byOwner[false].Where(each => each.IsShown)];
         Running = [.. others.Where(IsRunning).Select(each => each.Projection).Distinct()];
         Partitions = byOwner[true].Concat(others).Select(each => each.Partition.Value + 1).DefaultIfEmpty(1).Max();
     }
 
     /// <summary>The other versions that some process runs.</summary>
     public ProjectionId[] Running { get; }
+
+    /// <summary>The checkpoints of another version that the view without a version shows, unless it is lent.</summary>
+    public VersionCheckpoint[] ShownInstead { get; }
 
     public bool HasRival => Running.Length > 0;
 

@@ -59,6 +59,9 @@ internal sealed class RunnerJob : IAsyncDisposable
     /// <summary>Whether the caller is a projection's own code, which would wait for itself if it waited for a read model.</summary>
     public static bool IsInsideProjection => Job.Current?.Options.Name is ProjectionJob or StandInJob;
 
+    /// <summary>The same for the current build of one projection.</summary>
+    public static bool IsInside(string projection) => IsInsideProjection && Job.Current!.Options.Instance == projection;
+
     private ProjectionRunnerContext Context => _build.Context;
 
     /// <summary>A stand-in has no pace, because readers are waiting for it.</summary>
