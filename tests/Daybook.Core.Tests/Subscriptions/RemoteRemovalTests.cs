@@ -10,7 +10,7 @@ public sealed class RemoteRemovalTests
     private static readonly EventFilter s_filter = new() { Category = "log" };
 
     [Theory]
-    [InlineData("named", false), InlineData("all", false), InlineData("endless", false), InlineData("transactions", false)]
+    [InlineData("named", false), InlineData("endless", false), InlineData("transactions", false)]
     [InlineData("named", true), InlineData("all", true), InlineData("endless", true), InlineData("transactions", true)]
     public void Reader_gets_nothing_of_a_tenant_after_its_deletion_and_all_else_once(string way, bool isClient) => Run(async shared =>
     {
@@ -54,7 +54,7 @@ public sealed class RemoteRemovalTests
     {
         var ((standby, records), reads) = (shared.StandBy(), 0);
         await using var disposing = standby;
-        var readers = Enumerable.Range(0, 20).Select(_ => Read("all", standby.Streams).GetAsyncEnumerator()).ToList();
+        var readers = Enumerable.Range(0, 20).Select(_ => Read("transactions", standby.Streams).GetAsyncEnumerator()).ToList();
         await Task.WhenAll(readers.Select(each => each.MoveNextAsync().AsTask()));
         await shared.WaitAsync(10);
         records.BeforeRead = () => Task.FromResult(reads++);

@@ -2,7 +2,6 @@ using System.Reflection;
 using System.Reflection.Emit;
 using System.Text;
 using System.Text.RegularExpressions;
-using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Memory;
 using Daybook.Projections;
