@@ -83,7 +83,7 @@ if (host.Services.GetService<IBookStatus>() is { } status)
 if (host.Services.GetService<IPlugins>() is { } plugins)
     _ = PluginConsole.RunAsync(host.Services.GetRequiredService<IDaybook>(), plugins);
 if (args is [.., QueryConsole.Mode])
-    _ = Task.Run(() => QueryConsole.RunAsync(host.Services));
+    _ = QueryConsole.RunAsync(host.Services);
 await host.WaitForShutdownAsync();
 
 static IPEndPoint Place(string text) =>

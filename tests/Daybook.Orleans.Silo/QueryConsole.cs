@@ -33,13 +33,17 @@ public static class QueryConsole
     internal static async Task RunAsync(IServiceProvider services)
     {
         var status = services.GetRequiredService<IBookStatus>();
-        while (await Console.In.ReadLineAsync() is { } line)
+        while (await ReadLineAsync() is { } line)
         {
             var result = await QueryAsync(services, line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
             var owned = status.Partitions.Where(partition => partition.IsOwned).Select(partition => partition.Partition.Value);
             Console.WriteLine($"queried|{string.Join(' ', owned)}|{result}");
         }
     }
+
+    /// <summary>Reading the standard input blocks, so it must not take a thread of the silo's pool.</summary>
+    private static Task<string?> ReadLineAsync() =>
+        Task.Factory.StartNew(Console.ReadLine, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private static async Task<string> QueryAsync(IServiceProvider services, string[] words)
     {
@@ -51,7 +55,8 @@ public static class QueryConsole
         }
         catch (Exception e)
         {
-            return $"{(e as DaybookException)?.Code ?? ErrorCode.HandlerFailed}|{e.ToString().ReplaceLineEndings(" ")}";
+            var code = (e as DaybookException)?.Code ?? (e is ObjectDisposedException ? ErrorCode.Closed : ErrorCode.HandlerFailed);
+            return $"{code}|{e.ToString().ReplaceLineEndings(" ")}";
         }
     }
 }
