@@ -9,7 +9,7 @@ public sealed class SharedRequestTests
 {
     private readonly SimulatedScheduler _scheduler = new(seed: 1) { WorkTime = TimeSpan.Zero };
     private readonly List<(long[] Offsets, Promise<int> Response)> _requests = [];
-    private readonly SharedRequest<int> _shared;
+    private SharedRequest<int> _shared;
 
     public SharedRequestTests() => _shared = new(AskAsync, _scheduler);
 
@@ -24,6 +24,19 @@ public sealed class SharedRequestTests
 
         var responses = await Task.WhenAll(waits);
         Assert.Equal([10, 20, 20], responses);
+        Assert.Equal([[1], [2, 3]], _requests.Select(request => request.Offsets));
+    });
+
+    [Fact]
+    public void Slow_request_does_not_hold_up_the_next_one_if_they_may_overlap() => _scheduler.Run(async () =>
+    {
+        _shared = new(AskAsync, _scheduler) { Overlap = (TimeSpan.FromMilliseconds(1), _scheduler.Time) };
+        var waits = await BeginAsync([1, 2, 3]);
+        await PassAsync();
+
+        await RespondAsync(1, 20);
+
+        Assert.Equal([false, true, true], waits.Select(wait => wait.IsCompleted));
         Assert.Equal([[1], [2, 3]], _requests.Select(request => request.Offsets));
     });
 

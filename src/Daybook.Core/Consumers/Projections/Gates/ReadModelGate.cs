@@ -167,7 +167,7 @@ internal sealed class ReadModelGate
     /// checkpoint of records that they ignore, unless somebody waits for it.</summary>
     private async Task PauseAsync(VersionLag lag, int attempt, long attachments, CancellationToken cancellationToken)
     {
-        using var over = new CancellationTokenSource(s_pauses.After(attempt), _time);
+        using var over = new CancellationTokenSource(s_pauses.After(attempt), _host.Context.Scheduler.RunningClock(_time));
         using var pausing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, over.Token);
         try
         {

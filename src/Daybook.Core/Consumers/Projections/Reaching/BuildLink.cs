@@ -11,6 +11,9 @@ internal sealed partial class BuildLink
 {
     private static readonly TimeSpan s_askAgain = TimeSpan.FromSeconds(5);
 
+    /// <summary>The lead answers a query after a write of its build. Without overlap, most queries would wait for two.</summary>
+    private static readonly TimeSpan s_overlap = TimeSpan.FromMilliseconds(4);
+
     private readonly ProjectionId _projection;
     private readonly ReadModelSite _site;
     private readonly Scheduler _scheduler;
@@ -32,8 +35,8 @@ internal sealed partial class BuildLink
         _scheduler = scheduler;
         _time = scheduler.RunningClock(time);
         _commands = new((outcomes, token) => AskLeadAsync(new(TargetKind.Commands, outcomes), token), scheduler);
-        _queries = new((_, token) => AskLeadAsync(BuildTarget.Now, token), scheduler);
-        _confirmedQueries = new((_, token) => AskLeadAsync(BuildTarget.ConfirmedNow, token), scheduler);
+        _queries = new((_, token) => AskLeadAsync(BuildTarget.Now, token), scheduler) { Overlap = (s_overlap, _time) };
+        _confirmedQueries = new((_, token) => AskLeadAsync(BuildTarget.ConfirmedNow, token), scheduler) { Overlap = (s_overlap, _time) };
     }
 
     /// <summary>Null unless all processes use the same sink, and it reports their checkpoints.</summary>

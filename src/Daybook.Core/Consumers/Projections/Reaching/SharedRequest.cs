@@ -12,10 +12,13 @@ internal sealed class SharedRequest<TResponse>(Func<IReadOnlyList<Position>, Can
 {
     private readonly Lock _lock = new();
     private readonly AsyncLock _turn = new(scheduler);
+    private readonly Signal _ended = new(scheduler);
     private Batch? _next;
 
+    /// <summary>For requests that wait for something: after how long the next one begins anyway. Null for never.</summary>
+    public (TimeSpan After, TimeProvider Time)? Overlap { get; init; }
+
     /// <summary>The first caller of a batch sends its request. If that caller gives up, the second sends it again.</summary>
-    [Unsupervised("Each caller of the batch awaits the response.")]
     public async ValueTask<TResponse> AskAsync(IReadOnlyList<Position> positions, CancellationToken cancellationToken)
     {
         Batch batch;
@@ -24,14 +27,35 @@ internal sealed class SharedRequest<TResponse>(Func<IReadOnlyList<Position>, Can
             batch = _next ??= new Batch();
             batch.Positions.AddRange(positions);
         }
-        using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (batch.Response is null or { IsCanceled: true })
+        while (true)
         {
-            lock (_lock)
-                _next = _next == batch ? null : _next;
-            batch.Response = ask(batch.Positions, cancellationToken).WaitAsync(cancellationToken);
+            var (response, isSender) = await TakeTurnAsync(batch, cancellationToken).ConfigureAwait(false);
+            if (isSender)
+            {
+                await ((Task)response).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                _ended.Raise();
+            }
+            else
+            {
+                await _ended.WaitForAsync(() => response.IsCompleted, cancellationToken).ConfigureAwait(false);
+            }
+            if (isSender || !response.IsCanceled)
+                return await response.ConfigureAwait(false);
         }
-        return await batch.Response.ConfigureAwait(false);
+    }
+
+    [Unsupervised("Each caller of the batch awaits the response.")]
+    private async ValueTask<(Task<TResponse> Response, bool IsSender)> TakeTurnAsync(Batch batch, CancellationToken cancellationToken)
+    {
+        using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (batch.Response is { IsCanceled: false } sent)
+            return (sent, false);
+        lock (_lock)
+            _next = _next == batch ? null : _next;
+        batch.Response = ask(batch.Positions, cancellationToken).WaitAsync(cancellationToken);
+        Task open = Overlap is var (after, time) ? batch.Response.WaitAsync(after, time, CancellationToken.None) : batch.Response;
+        await open.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return (batch.Response, true);
     }
 
     private sealed class Batch
