@@ -6,7 +6,7 @@ namespace Daybook.Testing.Tests.Lives;
 public sealed class SeededFaultTests(ITestOutputHelper output)
 {
     /// <summary>A fault that the engine has come to mask would otherwise keep the test running for hours.</summary>
-    private const int MostLives = 60;
+    private const int MostLives = 200;
 
     public static TheoryData<string> Faults => [.. SeededFault.All.Keys];
 

@@ -55,6 +55,8 @@ internal sealed class Application
         {
             aggregate.Fold = fold;
             Mislead?.Invoke(aggregate);
+            if (aggregate.StateType == typeof(SecondSensor)) // its fold has changed, and its events expire
+                known.Model.Shapes.Known.Accept(aggregate.Category, FoldChanges.IdOf(aggregate));
         }
         return known.Model;
     }

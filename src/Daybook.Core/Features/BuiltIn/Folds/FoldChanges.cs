@@ -44,7 +44,7 @@ internal static partial class FoldChanges
             || OnlyAddsEvents(aggregate, replaced, earlier))
             return null;
         var former = last == aggregate.RecordedFingerprint ? null : aggregate.FoldOf(last);
-        var id = TypeShape.IdOf(FormattableString.Invariant($"fold {aggregate.RecordedFingerprint}{aggregate.BuiltFold.LateBound}"));
+        var id = IdOf(aggregate);
         var acceptsNewShape = aggregate.Form.Shapes is var (own, _) && shapes.Known.IsAccepted(own)
             && !earlier.Any(shape => KnownShapes.Describes(shape, own) && shape.Id == own.Id);
         if (acceptsNewShape || shapes.Known.IsAccepted(aggregate.Category, id))
@@ -54,6 +54,10 @@ internal static partial class FoldChanges
         return $"Such an aggregate would keep the state that the old code has made. {harmless}If the new code may apply only to its " +
             $"later events, call AcceptShape(\"{aggregate.Category}\", \"{id}\") on the builder.";
     }
+
+    /// <summary>The id with which <c>AcceptShape</c> accepts the present fold.</summary>
+    public static string IdOf(AggregateModel aggregate) =>
+        TypeShape.IdOf(FormattableString.Invariant($"fold {aggregate.RecordedFingerprint}{aggregate.BuiltFold.LateBound}"));
 
     private static List<RecordedShape> RecordsOf(AggregateModel aggregate, IReadOnlyList<RecordedShape> earlier) =>
         [.. earlier.Where(shape => shape is { Kind: StoredKind.State, Fingerprint: not null } && shape.Name == aggregate.Category)];
