@@ -55,7 +55,7 @@ internal sealed class Application
         {
             aggregate.Fold = fold;
             Mislead?.Invoke(aggregate);
-            if (aggregate.StateType == typeof(SecondSensor)) // its fold has changed, and its events expire
+            if (aggregate.Category is "sensor" or "score") // their folds change, also after events were deleted
                 known.Model.Shapes.Known.Accept(aggregate.Category, FoldChanges.IdOf(aggregate));
         }
         return known.Model;
