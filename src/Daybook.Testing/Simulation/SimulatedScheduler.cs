@@ -1,5 +1,5 @@
 using System.Runtime.ExceptionServices;
-using Daybook.Core.Common;
+using Daybook.Core.Log;
 using Daybook.Scheduling;
 
 #pragma warning disable RS0030 // the thread that everything else runs on

@@ -1,4 +1,4 @@
-using Daybook.Core.Common;
+using Daybook.Core.Log;
 using Daybook.Scheduling;
 using Daybook.Testing.Simulation;
 

@@ -1,4 +1,3 @@
-using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Scheduling;
 

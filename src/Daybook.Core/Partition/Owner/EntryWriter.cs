@@ -1,4 +1,3 @@
-using Daybook.Core.Common;
 using Daybook.Core.Log;
 
 namespace Daybook.Core.Partition;

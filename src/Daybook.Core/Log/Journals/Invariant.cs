@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Daybook.Core.Common;
+namespace Daybook.Core.Log;
 
 /// <summary>Checks statements of docs/internals/invariants.md in production, and so in every simulation.</summary>
 internal static class Invariant
