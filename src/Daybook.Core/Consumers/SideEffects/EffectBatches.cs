@@ -103,7 +103,8 @@ internal class EffectBatches : FeedBatches
 
     public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
     {
-        var (stored, checkpoint) = (Run.Progress.Stored, await Run.Progress.Stored.ClaimAsync(stop).ConfigureAwait(false));
+        var stored = Run.Progress.Stored;
+        var checkpoint = await stored.ClaimAsync(stop).ConfigureAwait(false);
         NoteStart(null); // the rest may wait for the book
         await Effect.PrepareAsync(stop).ConfigureAwait(false);
         Run.Effect.NoteStarted(Feed.Partition);
