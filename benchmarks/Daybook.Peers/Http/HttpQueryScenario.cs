@@ -79,7 +79,7 @@ internal sealed class HttpQueryScenario : IScenario
             string[] accounts = [.. BenchmarkBook.AccountNames(load.Accounts, load.Groups)];
             var amounts = new long[accounts.Length];
             await Parallel.ForAsync(0, accounts.Length, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (i, token) =>
-                amounts[i] = await http.GetFromJsonAsync<long>($"{TransferServer.ListRoute}/{accounts[i]}", token));
+                amounts[i] = (await http.GetFromJsonAsync<ListedAccount>($"{TransferServer.ListRoute}/{accounts[i]}", token))!.Amount);
             return amounts;
         }
     }

@@ -109,7 +109,7 @@ internal static class TransferServer
     private static void MapList(WebApplication app, Func<string, Task<long>> amountOf)
     {
         app.MapGet(ListRoute, (string from, string to) => Task.WhenAll(amountOf(from), amountOf(to)));
-        app.MapGet($"{ListRoute}/{{account}}", (string account) => amountOf(account));
+        app.MapGet($"{ListRoute}/{{account}}", async (string account) => new ListedAccount(account, await amountOf(account)));
     }
 
     private static void MapPeer(WebApplication app, Func<Transfer, Guid, ValueTask> run) =>
@@ -133,3 +133,6 @@ internal static class TransferServer
         }
     }
 }
+
+/// <summary>The response to a query for one account.</summary>
+internal sealed record ListedAccount(string Account, long Amount);

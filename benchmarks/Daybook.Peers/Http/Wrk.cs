@@ -13,17 +13,16 @@ internal sealed record WrkResult(double Requests, double Seconds, double P50, do
 internal static class Wrk
 {
     private const string Common = """
-        local threads = {}
+        local only
         stale = 0
 
         function setup(thread)
-          thread:set("client", #threads)
-          table.insert(threads, thread)
+          only = thread
         end
 
         function init(args)
           accounts, groups = tonumber(args[1]), tonumber(args[2])
-          math.randomseed(tonumber(args[3]) + client)
+          math.randomseed(tonumber(args[3]))
           prepare(unpack(args, 4))
         end
 
@@ -31,19 +30,17 @@ internal static class Wrk
           return groups > 0 and string.format("g%06d:%06d", account % groups, account) or string.format("account-%06d", account)
         end
 
-        function transfer(from, to)
-          local key = string.format("%08x-0000-4000-8000-%06x%06x", math.random(0x7fffffff), math.random(0xffffff), math.random(0xffffff))
+        function transfer(from, to, client)
+          local key = string.format(
+            "%08x-%04x-4000-8000-%06x%06x", math.random(0x7fffffff), client, math.random(0xffffff), math.random(0xffffff))
           return wrk.format("POST", nil, { ["Content-Type"] = "application/json", ["Idempotency-Key"] = key },
             string.format('{"from":"%s","to":"%s","amount":1}', name(from), name(to)))
         end
 
         function done(summary, latency)
-          for _, thread in ipairs(threads) do
-            stale = stale + thread:get("stale")
-          end
           local e = summary.errors
           print(string.format("%d %d %d %d %d %d", summary.requests, summary.duration, latency:percentile(50), latency:percentile(99),
-            e.connect + e.read + e.write + e.status + e.timeout, stale))
+            e.connect + e.read + e.write + e.status + e.timeout, only:get("stale")))
         end
         """;
 
@@ -68,17 +65,23 @@ internal static class Wrk
 
         function request()
           local from = math.random(accounts) - 1
-          return transfer(from, partner(from))
+          return transfer(from, partner(from), 0)
         end
         """;
 
-    /// <summary>wrk calls <c>request</c> once without sending the result, so only responses change what a client knows.</summary>
+    /// <summary>A script cannot tell connections apart. So each response names its client, by the key or the account, and the next free
+    /// connection sends that client's next request. wrk calls <c>request</c> once without sending the result.</summary>
     private const string Queries = $$"""
-        function prepare(clients, perQuery, file)
-          own = math.floor(accounts / tonumber(clients))
+        local clients, ready, amounts = {}, {}, {}
+
+        function prepare(count, perQuery, file)
+          own = math.floor(accounts / tonumber(count))
           transfersPerQuery = tonumber(perQuery)
-          sent = 0
-          amounts = {}
+          for number = 0, tonumber(count) - 1 do
+            clients[number] = { number = number, sent = 0 }
+            table.insert(ready, clients[number])
+          end
+          table.insert(ready, clients[0])
           local account = 0
           for line in io.lines(file) do
             amounts[account] = tonumber(line)
@@ -87,51 +90,55 @@ internal static class Wrk
         end
 
         function request()
-          if sent == transfersPerQuery then
-            return wrk.format("GET", "{{TransferServer.ListRoute}}/" .. name(to))
+          local client = table.remove(ready)
+          if client.sent == transfersPerQuery then
+            return wrk.format("GET", "{{TransferServer.ListRoute}}/" .. name(client.to))
           end
           local pick = math.random(own) - 1
-          from = client * own + pick
-          to = client * own + (pick + math.random(own - 1)) % own
-          return transfer(from, to)
+          client.from = client.number * own + pick
+          client.to = client.number * own + (pick + math.random(own - 1)) % own
+          return transfer(client.from, client.to, client.number)
         end
 
         function response(status, headers, body)
-          if sent == transfersPerQuery then
-            stale = stale + (tonumber(body) == amounts[to] and 0 or 1)
-            sent = 0
+          local account, amount = body:match('(%d+)","amount":(%-?%d+)')
+          local number = account and math.floor(tonumber(account) / own) or tonumber(body:match("(%x+)%-4000%-8000") or "0", 16)
+          local client = clients[number]
+          if account then
+            stale = stale + (tonumber(amount) == amounts[client.to] and 0 or 1)
+            client.sent = 0
           else
-            amounts[from] = amounts[from] - 1
-            amounts[to] = amounts[to] + 1
-            sent = sent + 1
+            amounts[client.from] = amounts[client.from] - 1
+            amounts[client.to] = amounts[client.to] + 1
+            client.sent = client.sent + 1
           end
+          table.insert(ready, client)
         end
         """;
 
     /// <exception cref="InvalidOperationException">A request failed.</exception>
     public static Task<WrkResult> TransferAsync(string url, BenchmarkArguments load, string folder) =>
-        RunAsync(url, load, folder, Transfers, threads: 1, (load.Crossing ?? 0).ToString(CultureInfo.InvariantCulture));
+        RunAsync(url, load, folder, Transfers, (load.Crossing ?? 0).ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Each client has accounts of its own, and queries the receiver of its last transfer. A script cannot tell connections
-    /// apart, so each client is a thread.</summary>
+    /// <summary>Each client has accounts of its own, and queries the receiver of its last transfer.</summary>
     /// <exception cref="InvalidOperationException">A request failed, or a query was stale.</exception>
     public static async Task<WrkResult> QueryAsync(
         string url, BenchmarkArguments load, string folder, int transfersPerQuery, long[] amounts)
     {
         var file = Path.Combine(folder, "amounts.txt");
         await File.WriteAllLinesAsync(file, amounts.Select(amount => amount.ToString(CultureInfo.InvariantCulture)));
-        return await RunAsync(url, load, folder, Queries, load.InFlight!.Value, $"{load.InFlight}", $"{transfersPerQuery}", file);
+        return await RunAsync(url, load, folder, Queries, $"{load.InFlight}", $"{transfersPerQuery}", file);
     }
 
     private static async Task<WrkResult> RunAsync(
-        string url, BenchmarkArguments load, string folder, string requests, int threads, params string[] settings)
+        string url, BenchmarkArguments load, string folder, string requests, params string[] settings)
     {
         await DebianTool.RequireAsync("wrk", "wrk");
         var script = Path.Combine(folder, "transfer.lua");
         await File.WriteAllLinesAsync(script, [Common, requests]);
         var output = (await Tool.RunAsync("wrk",
         [
-            "--threads", $"{threads}", "--connections", $"{load.InFlight}", "--duration", $"{Math.Ceiling(load.Seconds)}s",
+            "--threads", "1", "--connections", $"{load.InFlight}", "--duration", $"{Math.Ceiling(load.Seconds)}s",
             "--timeout", "30s", "--script", script, url, "--", $"{load.Accounts}", $"{load.Groups}", $"{Random.Shared.Next()}", .. settings,
         ])).Succeeded();
         return Array.ConvertAll(output.TrimEnd().Split('\n')[^1].Split(' '), text => double.Parse(text, CultureInfo.InvariantCulture))
