@@ -24,7 +24,9 @@ public sealed class FinalizeTests
         await LevelBook.WriteAsync(owner);
         Assert.Equal(epochs, owner.Partitions.Select(partition => partition.Epoch));
         Assert.Equal(LevelTests.NewRecord, await stores.RecordAsync(BookKeys.Naming));
-        Assert.Contains(stores.Log.Lines, line => line.Contains("Partition 1 has finished the upgrade step", StringComparison.Ordinal));
+        await Wait.UntilAsync(
+            () => stores.Log.Lines.Any(line => line.Contains("Partition 1 has finished the upgrade step", StringComparison.Ordinal)),
+            "the end of the step is logged");
     }
 
     [Fact]
