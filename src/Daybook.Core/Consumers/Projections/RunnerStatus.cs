@@ -51,7 +51,10 @@ internal sealed class RunnerStatus
 
     /// <summary>Called when <see cref="IsWaitedFor"/> may have become true.</summary>
     internal Action? WaitBegun
-{ get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>The end of records that change nothing, while the stored checkpoint lies before them. It ends only the waits of queries.
     /// </summary>
