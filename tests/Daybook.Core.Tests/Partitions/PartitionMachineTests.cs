@@ -40,6 +40,15 @@ public sealed class PartitionMachineTests
         Assert.Equal(new JournalOffset(2), question.Response);
     }
 
+    /// <summary>A successor may have prepared the transaction, or created streams.</summary>
+    [Fact]
+    public void F4_unknown_transaction_and_list_of_streams_need_a_valid_lease()
+    {
+        Request[] questions = [new ResolutionRequest(new(new PartitionId(1), new Epoch(1), 8)), new ListRequest("", default)];
+
+        Assert.All(questions, question => Assert.Equal([new Reply(question, null, IsFromMemory: true)], Turn(question).Replies));
+    }
+
     [Fact]
     public void Old_ledger_is_changed_once_its_entries_are_durable_unless_it_has_none()
     {

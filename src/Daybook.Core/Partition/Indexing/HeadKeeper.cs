@@ -33,7 +33,7 @@ internal sealed class HeadKeeper(PartitionContext context)
     /// <summary>Frees the places of heads that have left.</summary>
     public void Compact() => _table.Compact();
 
-    public void List(ListRequest request) => context.Outbox.ReplyWhenDurable(request, _table.Unstored(request.Range));
+    public void List(ListRequest request) => context.Outbox.ReplyFromAllMemory(request, _table.Unstored(request.Range));
 
     /// <summary>Keeps a new command for later, or refuses it, if there are too many dirty heads or unwritten bytes.</summary>
     public bool Holds(WriteRequest write)

@@ -25,7 +25,8 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
     /// <summary>Fails a request at once. Nothing may have been recorded for it.</summary>
     public void Fail(Request request, DaybookException error) => Output.Replies.Add(new Reply(request, error));
 
-    /// <summary>Replies once everything decided so far is durable.</summary>
+    /// <summary>Replies once everything decided so far is durable. An owner that was replaced may still do so, so the response must not
+    /// claim that the journal has nothing else.</summary>
     public void ReplyWhenDurable<T>(Request<T> request, T response) =>
         (Await(batches.Last)?.Replies ?? Output.Replies).Add(request.ReplyWith(response));
 
@@ -38,6 +39,9 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
     public void ReplyFromMemory<T>(Request<T> request, T response, long changedIn = 0) =>
         (changedIn > batches.Durable ? Await(batches.At(changedIn)).Replies : Output.Replies)
             .Add(request.ReplyWith(response) with { IsFromMemory = true });
+
+    /// <summary>The same for a response that depends on everything decided so far.</summary>
+    public void ReplyFromAllMemory<T>(Request<T> request, T response) => ReplyFromMemory(request, response, batches.Last?.Number ?? 0);
 
     /// <summary>Has a request answered from a command's record, once that is durable.</summary>
     public void ReplyFromRecord(Request<Outcome> request, Location record) =>

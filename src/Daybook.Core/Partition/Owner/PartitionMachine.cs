@@ -285,14 +285,14 @@ internal sealed class PartitionMachine
         if (_context.State.Prepared.TryGetValue(request.Transaction, out var prepared))
             _requests.Begin(request, _context.HeadOf(prepared.Writes[0].Stream));
         else
-            _outbox.ReplyWhenDurable(request, _context.Batches.Open.Entry.Next.Plus(-1));
+            _outbox.ReplyFromAllMemory(request, _context.Batches.Open.Entry.Next.Plus(-1));
     }
 
     private void Find(StreamWorkRequest request)
     {
         var isBusy = _coordinator.Undecided.OfType<WriteRequest>().Any(write => request.Includes(write.First.Stream))
             || _context.Cache.Hot.Any(head => head.IsLocked && request.Includes(new StreamId(head.Name)));
-        _outbox.ReplyFromMemory(request, isBusy, _context.Batches.Last?.Number ?? 0);
+        _outbox.ReplyFromAllMemory(request, isBusy);
     }
 
     private void Loaded(StateLoaded loaded)

@@ -29,7 +29,7 @@ internal sealed class BatchReads(PartitionContext context)
     public void Confirm(ConfirmRequest request)
     {
         if (request.Epoch == context.Epoch)
-            context.Outbox.ReplyFromMemory(request, true, context.Batches.Last?.Number ?? 0);
+            context.Outbox.ReplyFromAllMemory(request, true);
         else
             context.Outbox.Fail(request, new DaybookException(ErrorCode.NotOwner,
                 $"Partition {context.Id} changed its owner during the read; try again."));
