@@ -26,7 +26,7 @@ internal sealed class Redactions(Life life)
         foreach (var (_, rows) in deployment.Sink.Now.Documents.Where(each => each.Key.Name == TimerTable.Name))
             search.In(InTimerTable, JsonSerializer.SerializeToUtf8Bytes(rows.Values));
         await deployment.Scheduler.YieldAsync();
-        return string.Join(", ", search.Places);
+        return string.Join(", ", search.Places.Except(deployment.ObjectsOfCopies.Select(name => $"object {name}")));
     }
 
     public async Task<bool> RunAsync(Random random)

@@ -80,7 +80,8 @@ internal sealed class Incidents : IAsyncDisposable
             throw new DifferenceException([new Difference("a loss", $"as {who} sees it", "a stop", error?.Message ?? "nothing")]);
     }
 
-    /// <summary>A copy of the database runs for a while with the same under-store, and offloads and backs up other ledgers.</summary>
+    /// <summary>A copy of the database runs for a while with the same under-store, and offloads and backs up other ledgers. The
+    /// stores of a life do not say where they are, so the copy uses the original's root, as a disk snapshot would.</summary>
     private async Task DivergeAsync(Life life, Random random)
     {
         var (deployment, outside, copy) = (life.Deployment, life.Deployment.Outside, $"c{Guid.NewGuid():N}");
@@ -95,9 +96,11 @@ internal sealed class Incidents : IAsyncDisposable
 
         (life.Expected, outside.Effects) = copied;
         var options = Sites.OptionsOf(site) with { ConnectionString = Sites.ConnectionStringTo(copy) };
+        var objects = await deployment.Under.ListAsync("").ToListAsync();
         await life.OpenAsNewBookAsync(Sites.Open(deployment.Scheduler, site.Layout, options));
         await OffloadAndBackUpAsync(life, random);
         await deployment.StopAsync();
+        deployment.ObjectsOfCopies.AddRange((await deployment.Under.ListAsync("").ToListAsync()).Except(objects));
 
         (deployment.Site, deployment.Sink, life.Expected, outside.Effects, outside.Topic) = (site, sink, expected, effects, topic);
         await deployment.StartAsync(life.Expected.Release);

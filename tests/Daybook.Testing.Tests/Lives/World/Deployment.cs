@@ -46,6 +46,9 @@ internal sealed class Deployment
     public FolderUnderStore Under { get; } =
         new("under", new SimulatedFileSystem { Faults = { SharingViolationRate = 0.2 } }) { Scheduler = new InlineScheduler() };
 
+    /// <summary>What copies of the book have uploaded to <see cref="Under"/>. No removal in the book reaches it.</summary>
+    public List<string> ObjectsOfCopies { get; } = [];
+
     /// <summary>The table through which shots are sent; null in a life without an outbox.</summary>
     public MemoryOutbox? Outbox { get; set; }
 
