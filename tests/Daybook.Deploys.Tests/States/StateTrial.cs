@@ -8,6 +8,7 @@ internal sealed class StateTrial(IStateApplication application, SimulatedCluster
     private const int Steps = 60;
 
     private static readonly ClusterSettings s_settings = new() { IsSpread = true, Partitions = 3 };
+    private static readonly string[] s_unsendable = ["half of a surrogate pair", "positive and negative infinity"];
 
     private readonly Dictionary<string, List<int>> _events = new() { ["a"] = [], ["b"] = [], ["c"] = [], ["d"] = [] };
 
@@ -63,12 +64,30 @@ internal sealed class StateTrial(IStateApplication application, SimulatedCluster
     private async Task ChangeBothAsync(string first, string second)
     {
         var number = cluster.Random.Next(10);
-        Check(await cluster.SendAsync(application.ChangeBoth(first, second, number)), first, second);
-        _events[first].Add(number);
-        _events[second].Add(number);
+        await UnlessUnsendableAsync(async () =>
+        {
+            Check(await cluster.SendAsync(application.ChangeBoth(first, second, number)), first, second);
+            _events[first].Add(number);
+            _events[second].Add(number);
+        });
     }
 
-    private async Task ReadAsync(string key) => Assert.Equal(application.Fold(_events[key]), await application.ReadAsync(cluster, key));
+    private Task ReadAsync(string key) =>
+        UnlessUnsendableAsync(async () => Assert.Equal(application.Fold(_events[key]), await application.ReadAsync(cluster, key)));
+
+    /// <summary>A state cannot go to another process while it has a value that JSON lacks. The next command on it shows whether the
+    /// refused one has written anything.</summary>
+    private static async Task UnlessUnsendableAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch (DaybookException e) when (Array.Exists(s_unsendable, value => e.Message.Contains(value, StringComparison.Ordinal)))
+        {
+            // That is a clear refusal.
+        }
+    }
 
     private async Task RestartAsync()
     {
