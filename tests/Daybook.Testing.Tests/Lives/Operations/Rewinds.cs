@@ -94,12 +94,13 @@ internal sealed class Rewinds(Life life)
             : e.Sequence > start.Sequence;
     }
 
-    /// <summary>Guests are left out, because their events are deleted.</summary>
+    /// <summary>The events of guests may be repeated but need not be, because they are deleted.</summary>
     private void Note(string name, List<RecordedEvent> repeated, IEnumerable<RecordedEvent> earlier)
     {
         var calls = repeated.Where(e => History.IsFollowed(e.Stream)).Select(e => ReactionCall.Of(name, e)).ToList();
         Expected.ToRepeat = Expected.ToRepeat.Union(calls);
-        Expected.NotToRepeat = Expected.NotToRepeat.Except(calls).Union(earlier.Select(e => ReactionCall.Of(name, e)));
+        Expected.NotToRepeat = Expected.NotToRepeat.Except(repeated.Select(e => ReactionCall.Of(name, e)))
+            .Union(earlier.Select(e => ReactionCall.Of(name, e)));
         if (name != Receipts.Name)
             return;
         var features = Expected.Moments.SelectMany(moment => moment.Features).Concat(Expected.Features); // a restore unsends no mail
