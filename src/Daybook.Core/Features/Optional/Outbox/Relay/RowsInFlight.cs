@@ -72,7 +72,8 @@ internal sealed class RowsInFlight(Book book, string outbox, long room, TimeProv
         {
             foreach (var earlier in ahead)
             {
-                if ((await earlier.ConfigureAwait(false)).State is RowState.Skipped or RowState.Failed)
+                // Several rows may wait for this one, and all but the first would continue on the thread pool.
+                if ((await earlier.WaitAsync(stop).ConfigureAwait(false)).State is RowState.Skipped or RowState.Failed)
                     return new(RowState.Skipped);
             }
             await book.Scheduler.YieldAsync().ConfigureAwait(false);
