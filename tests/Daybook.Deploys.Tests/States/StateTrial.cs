@@ -8,7 +8,10 @@ internal sealed class StateTrial(IStateApplication application, SimulatedCluster
     private const int Steps = 60;
 
     private static readonly ClusterSettings s_settings = new() { IsSpread = true, Partitions = 3 };
-    private static readonly string[] s_unsendable = ["half of a surrogate pair", "positive and negative infinity"];
+
+    /// <summary>The values that JSON lacks, as the plain fold prints them, and the words of their refusals.</summary>
+    private static readonly (string Value, string Refusal)[] s_unsendable =
+        [("[55357]", "half of a surrogate pair"), ("NaN", "positive and negative infinity")];
 
     private readonly Dictionary<string, List<int>> _events = new() { ["a"] = [], ["b"] = [], ["c"] = [], ["d"] = [] };
 
@@ -64,7 +67,7 @@ internal sealed class StateTrial(IStateApplication application, SimulatedCluster
     private async Task ChangeBothAsync(string first, string second)
     {
         var number = cluster.Random.Next(10);
-        await UnlessUnsendableAsync(async () =>
+        await UnlessUnsendableAsync([first, second], async () =>
         {
             Check(await cluster.SendAsync(application.ChangeBoth(first, second, number)), first, second);
             _events[first].Add(number);
@@ -72,22 +75,25 @@ internal sealed class StateTrial(IStateApplication application, SimulatedCluster
         });
     }
 
-    private Task ReadAsync(string key) =>
-        UnlessUnsendableAsync(async () => Assert.Equal(application.Fold(_events[key]), await application.ReadAsync(cluster, key)));
+    private Task ReadAsync(string key) => UnlessUnsendableAsync(
+        [key], async () => Assert.Equal(application.Fold(_events[key]), await application.ReadAsync(cluster, key)));
 
     /// <summary>A state cannot go to another process while it has a value that JSON lacks. The next command on it shows whether the
     /// refused one has written anything.</summary>
-    private static async Task UnlessUnsendableAsync(Func<Task> step)
+    private async Task UnlessUnsendableAsync(string[] keys, Func<Task> step)
     {
         try
         {
             await step();
         }
-        catch (DaybookException e) when (Array.Exists(s_unsendable, value => e.Message.Contains(value, StringComparison.Ordinal)))
+        catch (DaybookException e) when (Array.Exists(keys, key => IsRefusalOf(e, application.Fold(_events[key]))))
         {
             // That is a clear refusal.
         }
     }
+
+    private static bool IsRefusalOf(DaybookException error, string state) => Array.Exists(s_unsendable, each =>
+        state.Contains(each.Value, StringComparison.Ordinal) && error.Message.Contains(each.Refusal, StringComparison.Ordinal));
 
     private async Task RestartAsync()
     {
