@@ -54,6 +54,19 @@ public sealed class CurrentQueryTests
         Assert.Equal(7, await book.SumAsync("a"));
     }
 
+    [Theory, InlineData("a"), InlineData("b"), InlineData("c")]
+    public async Task Refusal_names_the_place_of_the_parked_event_and_not_that_of_the_lead(string pot)
+    {
+        await using var book = await Builder().UseMemory().Configure(o => o.Partitions = 8).OpenAsync();
+        await book.FillAsync(pot, 5);
+        var cursed = await book.FillAsync(pot, PotSums.Poison);
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => book.SumAsync(pot));
+
+        Assert.Contains($"on partition {cursed.Partition} is parked at offset {cursed.Offset}:", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"and partition {cursed.Partition},", refused.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Paused_read_model_fails_its_queries_until_it_is_resumed()
     {

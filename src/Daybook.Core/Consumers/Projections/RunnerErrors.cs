@@ -8,10 +8,11 @@ internal static class RunnerErrors
         if (status.State == ProjectionState.Paused)
             return Paused(status.Projection, status.Error);
         var isParked = status.State == ProjectionState.Parked;
-        var what = $"{status.Projection.Label} on partition {status.Partition} is {(isParked ? "parked" : "stopped")} at " +
-            $"offset {status.Checkpoint}: {status.Error}";
+        var at = status.ParkedAt?.Position ?? new Position(status.Partition, status.Checkpoint);
+        var what = $"{status.Projection.Label} on partition {at.Partition} is {(isParked ? "parked" : "stopped")} at " +
+            $"offset {at.Offset}: {status.Error}";
         var code = isParked ? ErrorCode.PoisonEvent : status.Code == ErrorCode.OtherBook ? ErrorCode.OtherBook : ErrorCode.NotOwner;
-        return new DaybookException(code, isParked ? $"{what.TrimEnd('.')}. {Cure(status)}" : what, ExceptionText.Readable(cause));
+        return new DaybookException(code, isParked ? $"{what.TrimEnd('.')}. {Cure(status, at.Partition)}" : what, ExceptionText.Readable(cause));
     }
 
     /// <summary>It is not transient, so that callers do not wait for an operator.</summary>
@@ -21,8 +22,8 @@ internal static class RunnerErrors
     public static DaybookException NotOwned(string projection, PartitionId partition, string cure = "") => new(ErrorCode.NotOwner,
         $"Partition {partition} is not owned here, so projection '{projection}' does not run on it here.{cure}");
 
-    private static string Cure(ProjectionStatus status) =>
-        $"Correct the cause, then call IProjections.Retry for '{status.Projection.Name}' and partition {status.Partition}" +
+    private static string Cure(ProjectionStatus status, PartitionId partition) =>
+        $"Correct the cause, then call IProjections.Retry for '{status.Projection.Name}' and partition {partition}" +
         (status.ParkedAt is { } parked ? $", or IProjections.Skip for position {parked.Position} to continue without that event." : ".");
 
     public static DaybookException Refused(ProjectionStatus status, string why) => new(ErrorCode.InvalidArgument,
