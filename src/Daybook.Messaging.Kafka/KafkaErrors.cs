@@ -4,12 +4,17 @@ using KafkaCode = Confluent.Kafka.ErrorCode;
 namespace Daybook.Messaging.Kafka;
 
 /// <summary>What the errors of the client and the servers mean to an outlet.</summary>
+/// <remarks>
+/// The codes are those of <c>Errors.java</c> in Kafka. Three kinds matter: a message is refused, a setting cannot work, or a new producer
+/// may succeed. The last includes denied logins and rights, and codes that are only fatal to one producer, such as a sequence gap.
+/// </remarks>
 internal static class KafkaErrors
 {
-    /// <summary>All are retried, so an outlet continues by itself once an operator has corrected a right or a password.</summary>
     internal static DaybookException Meaning(KafkaException error, TopicPartition place)
     {
         var (where, reason) = ($"partition {place.Partition.Value} of topic '{place.Topic}'", error.Error.Reason.TrimEnd('.'));
+        if (RemedyOf(error.Error.Code) is { } remedy)
+            return new DaybookException(ErrorCode.InvalidArgument, $"Kafka rejects {where}: {reason}. {remedy}, then retry.", error);
         return new DaybookException(ErrorCode.Unavailable, error.Error.Code switch
         {
             KafkaCode.Local_Fenced or KafkaCode.ProducerFenced or KafkaCode.InvalidProducerEpoch =>
@@ -30,8 +35,30 @@ internal static class KafkaErrors
     internal static bool IsLoginFailure(Error error) =>
         error.Code is KafkaCode.Local_Authentication or KafkaCode.SaslAuthenticationFailed or KafkaCode.Local_Ssl;
 
-    internal static MessageRefusedException TooLarge(OutgoingMessage message, KafkaException error) => new(message,
-        $"The message has {message.Content.Body.Length:N0} bytes excluding headers, more than the client (message.max.bytes) or the " +
-        "topic (max.message.bytes) allows: " +
-        error.Error.Reason, error);
+    /// <summary>Whether Kafka has refused the content of a request. That fails all its messages, whichever is to blame.</summary>
+    internal static bool IsRefusal(Error error) => error.Code is KafkaCode.MsgSizeTooLarge or KafkaCode.RecordListTooLarge
+        or KafkaCode.InvalidRecord or KafkaCode.InvalidTimestamp or KafkaCode.Local_InvalidDifferentRecord;
+
+    internal static MessageRefusedException Refused(OutgoingMessage message, KafkaException error) => new(message, error.Error.Code switch
+    {
+        KafkaCode.MsgSizeTooLarge or KafkaCode.RecordListTooLarge =>
+            $"The message has {message.Content.Body.Length:N0} bytes excluding headers, more than the client (message.max.bytes) or the " +
+            "topic (max.message.bytes, segment.bytes) allows: ",
+        KafkaCode.Local_QueueFull => "The message is larger than the client's whole queue (queue.buffering.max.kbytes): ",
+        KafkaCode.InvalidTimestamp => "Kafka refused the message's timestamp. Check the clocks of this machine and the servers: ",
+        _ => "Kafka refused the message as invalid. A compacted topic needs a key, and a server may validate schemas: ",
+    } + error.Error.Reason, error);
+
+    /// <summary>Null unless every further attempt with the same settings would fail.</summary>
+    private static string? RemedyOf(KafkaCode code) => code switch
+    {
+        KafkaCode.TopicException => "Use a valid name that is not one of Kafka's internal topics",
+        KafkaCode.InvalidTransactionTimeout => "Set TransactionTimeoutMs to at most the servers' transaction.max.timeout.ms",
+        KafkaCode.UnsupportedCompressionType => "Choose another CompressionType",
+        KafkaCode.InvalidRequiredAcks or KafkaCode.InvalidConfig or KafkaCode.InvalidRequest =>
+            "Correct the client settings; the server's log has the details",
+        KafkaCode.UnsupportedVersion or KafkaCode.UnsupportedForMessageFormat =>
+            "Use servers and a message format that support transactions",
+        _ => null,
+    };
 }

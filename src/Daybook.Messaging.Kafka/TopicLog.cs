@@ -14,43 +14,32 @@ internal sealed class TopicLog : IDisposable
     private readonly TimeSpan _timeout;
     private Error? _loginFailure;
 
-    internal TopicLog(ClientConfig config, TopicPartition place, TimeSpan timeout, Action<LogMessage> log)
+    internal TopicLog(KafkaClients clients, TopicPartition place, TimeSpan timeout)
     {
-        (_place, _timeout) = (place, timeout);
-        var reading = new ConsumerConfig(new Dictionary<string, string>(config))
-        {
-            GroupId = "daybook", // demanded by the client; nothing is committed
-            EnableAutoCommit = false,
-            EnablePartitionEof = true,
-            FetchWaitMaxMs = 10, // at the end nothing more is waited for
-            IsolationLevel = IsolationLevel.ReadCommitted,
-        };
-        _consumer = new ConsumerBuilder<Ignore, Ignore>(reading).SetLogHandler((_, message) => log(message))
-            .SetErrorHandler((_, error) => _loginFailure = KafkaErrors.IsLoginFailure(error) ? error : _loginFailure).Build();
+        _place = place;
+        _timeout = timeout;
+        _consumer = clients.NewConsumer(error => _loginFailure = KafkaErrors.IsLoginFailure(error) ? error : _loginFailure);
     }
 
-    /// <summary>Checks that the topic has a log for each partition of the book.</summary>
-    internal void RequirePartitions(int count)
+    /// <summary>Returns 0 if the server does not know the topic.</summary>
+    internal int CountPartitions()
     {
         var topic = Metadata().Topics.SingleOrDefault(t => t.Topic == _place.Topic);
-        if (topic?.Error is { Code: not (KafkaCode.NoError or KafkaCode.UnknownTopicOrPart or KafkaCode.TopicException) } failure)
-            throw new KafkaException(failure);
-        var found = topic?.Partitions.Count ?? 0;
-        if (found < count)
-            throw new DaybookException(ErrorCode.InvalidArgument, found == 0
-                ? $"There is no topic '{_place.Topic}'. Create it with {count} partitions, as many as the book has."
-                : $"The topic '{_place.Topic}' has {found} partitions but the book has {count}. Add partitions to the topic, then retry.");
+        return topic?.Error is { Code: not (KafkaCode.NoError or KafkaCode.UnknownTopicOrPart) } failure
+            ? throw new KafkaException(failure)
+            : topic?.Partitions.Count ?? 0;
     }
 
     /// <summary>The last committed message; null when there is none. Some records at the end are marks of transactions, or of aborted
     /// ones.</summary>
-    internal LastMessage? Last()
+    internal LastMessage? Last(Pace pace)
     {
+        RequestToken();
         var ends = _consumer.QueryWatermarkOffsets(_place, _timeout);
         for (long step = FirstStep; ; step *= FirstStep)
         {
             var from = Math.Max(ends.Low.Value, ends.High.Value - step);
-            if (LastFrom(from) is { } last)
+            if (LastFrom(from, pace) is { } last)
                 return LastMessage.Read($"partition {_place.Partition.Value} of topic '{_place.Topic}'", name => Header(last, name));
             if (from == ends.Low.Value)
                 return null;
@@ -59,8 +48,12 @@ internal sealed class TopicLog : IDisposable
 
     public void Dispose() => _consumer.Dispose();
 
+    /// <summary>A consumer calls its OAuth handler only while it is polled, and cannot log in before.</summary>
+    private void RequestToken() => Consume(TimeSpan.Zero);
+
     private Metadata Metadata()
     {
+        RequestToken();
         using var admin = new DependentAdminClientBuilder(_consumer.Handle).Build();
         try
         {
@@ -93,15 +86,18 @@ internal sealed class TopicLog : IDisposable
         }
     }
 
-    private Message<Ignore, Ignore>? LastFrom(long offset)
+    private Message<Ignore, Ignore>? LastFrom(long offset, Pace pace)
     {
         _consumer.Assign(new TopicPartitionOffset(_place, offset));
         Message<Ignore, Ignore>? last = null;
         while (true)
         {
-            var read = Consume(_timeout)
-                ?? throw new DaybookException(ErrorCode.Unavailable,
+            if (Consume(pace.Wait) is not { } read)
+            {
+                pace.WaitLonger();
+                throw new DaybookException(ErrorCode.Unavailable,
                     $"The end of topic '{_place.Topic}', partition {_place.Partition.Value}, was not read in time.");
+            }
             if (read.IsPartitionEOF)
                 return last;
             last = read.Message;

@@ -24,13 +24,9 @@ internal sealed class NatsPublisher(NatsConnection connection, NatsJSContext con
             {
                 _sequence = await PublishAsync(message, cancellationToken).ConfigureAwait(false);
             }
-            catch (NatsPayloadTooLargeException error)
+            catch (Exception error) when (NatsErrors.Refusal(error, message) is { } refusal)
             {
-                throw NatsErrors.TooLarge(message, error);
-            }
-            catch (NatsJSApiException error) when (error.Error.ErrCode is NatsErrors.MessageTooLarge or NatsErrors.HeadersTooLarge)
-            {
-                throw NatsErrors.TooLarge(message, error);
+                throw refusal;
             }
             catch (Exception error) when (NatsErrors.Meaning(error, $"The subject '{subject}'") is { } meaning)
             {
@@ -53,6 +49,16 @@ internal sealed class NatsPublisher(NatsConnection connection, NatsJSContext con
         var answer = await context.PublishAsync(
             subject, message.Content.Body, NatsRawSerializer<ReadOnlyMemory<byte>>.Default, options, headers,
             cancellationToken).ConfigureAwait(false);
-        return answer.Error is null ? answer.Seq : throw new NatsJSApiException(answer.Error);
+        if (answer.Error is not null)
+            throw new NatsJSApiException(answer.Error);
+        return answer.Duplicate ? throw await DroppedAsync(message, cancellationToken).ConfigureAwait(false) : answer.Seq;
     }
+
+    /// <summary>The server checks a <c>Nats-Msg-Id</c> before the sequence number, so a former publisher may have sent the twin.</summary>
+    private async ValueTask<DaybookException> DroppedAsync(OutgoingMessage message, CancellationToken cancellationToken) =>
+        (await StoredHeaders.LastOfAsync(stream, subject, cancellationToken).ConfigureAwait(false)).Sequence == _sequence
+            ? new MessageRefusedException(message,
+                "The server dropped the message, because an earlier one had the same header 'Nats-Msg-Id'. Give each event its own " +
+                "value, or remove the header; the outlet does not need it.")
+            : new DaybookException(ErrorCode.Unavailable, $"Another publisher has written to the subject '{subject}'.");
 }

@@ -1,3 +1,6 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using Daybook.Scheduling;
 using DotPulsar;
 using DotPulsar.Abstractions;
 using DotPulsar.Extensions;
@@ -19,6 +22,7 @@ public sealed class PulsarBroker : IBroker
 
     private readonly Func<IPulsarClient> _connect;
     private readonly string _topic;
+    private readonly ConcurrentDictionary<string, string> _newNames = new();
     private volatile int _checkedPartitions;
 
     /// <summary>Creates a publisher that sends events to a topic at the given Pulsar service URL.</summary>
@@ -39,7 +43,8 @@ public sealed class PulsarBroker : IBroker
     {
         ArgumentNullException.ThrowIfNull(connect);
         ArgumentException.ThrowIfNullOrEmpty(topic);
-        (_connect, _topic) = (connect, topic);
+        _connect = connect;
+        _topic = topic;
     }
 
     /// <summary>How long to wait for a response from Pulsar before retrying. Default 10 s.</summary>
@@ -63,16 +68,12 @@ public sealed class PulsarBroker : IBroker
                 await TopicPartitions.RequireAsync(client, _topic, producer.Partitions, either.Token).ConfigureAwait(false);
                 _checkedPartitions = producer.Partitions;
             }
-            var sender = client.NewProducer()
-                .Topic(topic).ProducerName(producer.Name).ProducerAccessMode(ProducerAccessMode.ExclusiveWithFencing)
-                .MaxPendingMessages(PulsarPublisher.MaxPending).Create();
-            var state = await sender.State.OnStateChangeTo(ProducerState.Connected, either.Token).ConfigureAwait(false);
-            if (state != ProducerState.Connected)
-                throw new DaybookException(ErrorCode.Unavailable,
-                    $"Pulsar does not accept a producer for topic '{topic}': it is {state}. Check this role's right to produce, and the " +
-                    "topic's backlog quota.");
-            var last = await TopicEnd.ReadAsync(client, topic, either.Token).ConfigureAwait(false);
-            return new PulsarPublisher(client, sender, last, topic, MaxMessageBytes, Timeout);
+            var sender = await ConnectAsync(client, topic, _newNames.GetValueOrDefault(producer.Name, producer.Name), either.Token)
+                .ConfigureAwait(false);
+            var end = await TopicEnd.ReadAsync(client, topic, either.Token).ConfigureAwait(false);
+            var gaps = await TopicEnd.FindGapsAsync(client, topic, end, () => limit.CancelAfter(Timeout), either.Token)
+                .ConfigureAwait(false);
+            return new PulsarPublisher(client, sender, end, MaxMessageBytes, Timeout) { Gaps = gaps, Rename = () => Rename(producer) };
         }
         catch (Exception error)
         {
@@ -80,4 +81,28 @@ public sealed class PulsarBroker : IBroker
             throw cancellationToken.IsCancellationRequested ? error : PulsarErrors.Meaning(error, topic) ?? error;
         }
     }
+
+    private static async Task<IProducer<ReadOnlySequence<byte>>> ConnectAsync(
+        IPulsarClient client, string topic, string name, CancellationToken cancellationToken)
+    {
+        var sender = client.NewProducer()
+            .Topic(topic).ProducerName(name).ProducerAccessMode(ProducerAccessMode.ExclusiveWithFencing)
+            .MaxPendingMessages(PulsarPublisher.MaxPending).Create();
+        var state = await sender.State.OnStateChangeTo(ProducerState.Connected, cancellationToken).ConfigureAwait(false);
+        if (state == ProducerState.Connected)
+            return sender;
+        for (var attempt = 0; attempt < 10; attempt++) // the client changes the state before it keeps the cause
+        {
+            if (await PulsarErrors.FaultOfAsync(sender).ConfigureAwait(false) is { } fault)
+                throw fault;
+            await Task.Delay(s_retryInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        }
+        throw new DaybookException(ErrorCode.Unavailable, $"Pulsar does not accept a producer for topic '{topic}': it is {state}.");
+    }
+
+    /// <summary>
+    /// Pulsar remembers a name's highest sequence id longer than its messages. After a restore, it would drop new events under that name.
+    /// Otherwise the name must stay, so that Pulsar drops a message that an earlier claim is still storing.
+    /// </summary>
+    private void Rename(Producer producer) => _newNames[producer.Name] = $"{producer.Name}-{Scheduler.ThreadPool.NewId():N}";
 }

@@ -30,7 +30,8 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         var publisher = await broker.ClaimAsync(producer, cancellationToken).ConfigureAwait(false);
         try
         {
-            publisher.Last?.Check(producer, feed.TakenOverAt);
+            var hasSuccessor = publisher.Last?.Epoch > feed.Epoch && await HasSuccessorAsync(feed, cancellationToken).ConfigureAwait(false);
+            publisher.Last?.Check(producer, feed, hasSuccessor);
         }
         catch
         {
@@ -40,7 +41,8 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         var watch = publisher is IReadablePublisher readable ? new TailWatch(readable, Jobs) : null;
         var claim = new Claim(producer, publisher, feed, watch)
         {
-            Last = publisher.Last, End = publisher.Last is { } last ? new LogEnd(last.Offset, last.Id) : null,
+            Last = publisher.Last,
+            End = publisher.Last is { } last ? new LogEnd(last.Offset, last.Id) : null,
         };
         _claims[partition] = claim;
         watch?.Start(_name, partition, () => claim.End);
@@ -54,7 +56,9 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
             && (await ClaimAsync(spent.Feed, cancellationToken).ConfigureAwait(false))?.Offset < spent.End?.Offset))
             throw new DaybookException(ErrorCode.Unavailable, $"The broker has lost the last messages of partition {batch.Partition}.");
         var claim = _claims[batch.Partition];
-        var messages = Messages(claim, batch);
+        var published = await CountPublishedAsync(claim, batch, cancellationToken).ConfigureAwait(false);
+        RequireNoGap(claim, batch);
+        var messages = Messages(claim, batch, published);
         if (messages.Count == 0)
             return claim.End?.Pair;
         claim.IsSpent = true;
@@ -72,41 +76,52 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         return claim.End.Pair;
     }
 
-    /// <summary>What is to be published of a batch, without what is in the log of the broker already.</summary>
-    private List<OutgoingMessage> Messages(Claim claim, ProjectionBatch batch)
+    /// <summary>How many events at the start of a batch are not after the last message at the broker.</summary>
+    private async ValueTask<int> CountPublishedAsync(Claim claim, ProjectionBatch batch, CancellationToken cancellationToken)
     {
-        var at = 0;
-        if (claim.Last is { } last && last.Offset >= batch.First)
+        if (claim.Last is not { } last || last.Offset < batch.First)
+            return 0;
+        if (last.Offset < batch.Next)
+            return IndexAfter(last, batch.Events.Select(each => each.Recorded));
+        // After a restore, other events may have these offsets. None counts as published before the message is found in the journal.
+        if (!claim.IsVerified)
+            _ = IndexAfter(last, (await claim.Feed.ReadAsync(last.Offset, maxRecords: 1, cancellationToken).ConfigureAwait(false)).Events);
+        claim.IsVerified = true;
+        return batch.Events.Count;
+    }
+
+    /// <summary>Where to continue among events that include the record of the last message.</summary>
+    private int IndexAfter(LastMessage last, IEnumerable<RecordedEvent> events)
+    {
+        var upToRecord = events.TakeWhile(each => each.Position.Offset <= last.Offset).ToList();
+        return upToRecord.FindIndex(last.IsOf) is >= 0 and var at ? at + 1
+            : HasDeletedTenants && upToRecord.TrueForAll(each => each.Position.Offset != last.Offset) ? upToRecord.Count
+            : throw last.Diverged(_name);
+    }
+
+    /// <summary>Parks at an event that the broker has refused while it stored later ones.</summary>
+    private void RequireNoGap(Claim claim, ProjectionBatch batch)
+    {
+        foreach (var missing in (claim.Publisher as IPipeliningPublisher)?.Gaps.SelectMany(gap => gap.Within(batch.Events)) ?? [])
         {
-            if (last.Offset >= batch.Next)
-                return [];
-            at = IndexAfter(last, batch.Events);
+            if (MessageOf(claim.Producer, missing, transactionEvents: null) is { } message)
+                throw new PoisonEventException(outlet.Name, missing.Recorded, new MessageRefusedException(message,
+                    "The broker refused this message but stored later ones, so it can no longer be published in order. The broker's " +
+                    "log has the reason. Give consumers the event in another way, then skip it."));
         }
-        claim.Last = null;
-        var (messages, countOf) = (new List<OutgoingMessage>(batch.Events.Count - at), EventCountsIn(batch));
-        for (; at < batch.Events.Count; at++)
+    }
+
+    private List<OutgoingMessage> Messages(Claim claim, ProjectionBatch batch, int first)
+    {
+        var messages = new List<OutgoingMessage>(batch.Events.Count - first);
+        var countOf = EventCountsIn(batch);
+        for (var at = first; at < batch.Events.Count; at++)
         {
             if (MessageOf(claim.Producer, batch.Events[at], countOf(batch.Events[at].Recorded)) is { } message)
                 messages.Add(message);
         }
         return messages;
     }
-
-    /// <summary>Where to continue in a batch that has the record of the last message.</summary>
-    private int IndexAfter(LastMessage last, IReadOnlyList<ProjectedEvent> events)
-    {
-        for (var at = 0; at < events.Count; at++)
-        {
-            if (IsOf(last, events[at].Recorded))
-                return at + 1;
-        }
-        return HasDeletedTenants && events.All(each => each.Recorded.Position.Offset != last.Offset)
-            ? events.Count(each => each.Recorded.Position.Offset < last.Offset)
-            : throw last.Diverged(_name);
-    }
-
-    private bool IsOf(LastMessage last, RecordedEvent recorded) =>
-        recorded.Position.Offset == last.Offset && IdempotencyId.Of(_name, recorded).Value == last.Id;
 
     private OutgoingMessage? MessageOf(Producer producer, ProjectedEvent projected, int? transactionEvents)
     {
@@ -134,8 +149,11 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
 
         public IEventFeed Feed => feed;
 
-        /// <summary>The last message that was there before, until the events up to it have been passed.</summary>
-        public LastMessage? Last { get; set; }
+        /// <summary>The last message that was there before.</summary>
+        public LastMessage? Last { get; init; }
+
+        /// <summary>Whether the event of <see cref="Last"/> was looked up in the journal.</summary>
+        public bool IsVerified { get; set; }
 
         /// <summary>The last message in the log, as far as this claim knows.</summary>
         public LogEnd? End { get; set; }

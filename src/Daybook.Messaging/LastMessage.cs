@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Projections;
 
 namespace Daybook.Messaging;
 
@@ -36,27 +37,32 @@ public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId 
                 "dedicated topic or subject.");
     }
 
-    /// <summary>Checks that a producer may go on after this message.</summary>
+    /// <summary>Checks that a producer may continue after this message.</summary>
     /// <param name="producer">The producer.</param>
-    /// <param name="takenOverAt">Where the journal ended when the producer's epoch began.</param>
-    internal void Check(Producer producer, JournalOffset takenOverAt)
+    /// <param name="feed">Its journal.</param>
+    /// <param name="hasSuccessor">Whether the journal has a later owner. Needed only if the message is of a later epoch.</param>
+    internal void Check(Producer producer, IEventFeed feed, bool hasSuccessor)
     {
         if ((Book, Outlet, Partition) != (producer.Book, producer.Outlet, producer.Partition))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Outlet '{producer.Outlet}' of book {producer.Book} publishes partition {producer.Partition} where outlet '{Outlet}' of " +
                 $"book {Book} has published partition {Partition}. Give it a dedicated topic or subject, or delete the messages that are " +
                 "there.");
-        if (Epoch > producer.Epoch)
+        if (hasSuccessor)
             throw new DaybookException(ErrorCode.StaleEpoch,
                 $"Epoch {Epoch} has published events of partition {producer.Partition} to outlet '{producer.Outlet}'; " +
                 $"epoch {producer.Epoch} must stop.");
-        if (Epoch < producer.Epoch && Offset >= takenOverAt)
+        // A restored disk repeats epochs, so even a message of the producer's own epoch may be from the lost history.
+        if (Epoch > producer.Epoch || Offset >= (Epoch < producer.Epoch ? feed.TakenOverAt : feed.Head))
             throw Diverged(producer.Outlet);
     }
 
-    /// <summary>The journal has another event, or none, where this one was.</summary>
+    /// <summary>The journal has another event, or none, where this one was, or it has not reached this epoch.</summary>
     internal DaybookException Diverged(string outlet) => new(ErrorCode.Corrupted,
-        $"Outlet '{outlet}' has published an event of partition {Partition} at offset {Offset} that is not in the journal: the journal " +
-        "was restored from a backup, or lost its end. Consumers keep what was already published. To continue, give the outlet a new name " +
-        "and a new topic or subject.");
+        $"Outlet '{outlet}' has published offset {Offset} of partition {Partition} in epoch {Epoch}, and that is not in the journal: the " +
+        "journal was restored from a backup, or lost its end. Consumers keep what was already published. To continue, give the outlet " +
+        "a new name and a new topic or subject.");
+
+    /// <summary>Whether this is the message of an event.</summary>
+    internal bool IsOf(RecordedEvent recorded) => recorded.Position.Offset == Offset && IdempotencyId.Of(Outlet, recorded).Value == Id;
 }

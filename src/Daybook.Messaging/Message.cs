@@ -3,7 +3,9 @@ using Daybook.Projections;
 namespace Daybook.Messaging;
 
 /// <summary>The key, body and custom headers to publish to a message broker for one event.</summary>
-/// <param name="Key">The message key, for brokers that support one, such as Kafka and Pulsar.</param>
+/// <param name="Key">
+/// The message key in Kafka and Pulsar. It does not choose the partition: only messages of one stream are sure to stay in order.
+/// </param>
 /// <param name="Body">The message body.</param>
 public sealed record Message(string Key, ReadOnlyMemory<byte> Body)
 {

@@ -11,7 +11,8 @@ namespace Daybook.Messaging.Tests;
 public sealed record Noted(int Number);
 
 /// <summary>A book with one outlet, which is closed and opened again on the same journals.</summary>
-internal sealed class OutletBook(IBroker broker, Func<ProjectedEvent, Message?>? select = null) : IAsyncDisposable
+internal sealed class OutletBook(IBroker broker, Func<ProjectedEvent, Message?>? select = null, int partitions = OutletBook.Partitions)
+    : IAsyncDisposable
 {
     internal const string Outlet = "notes";
     internal const string Reaction = "reaction:" + Outlet;
@@ -36,9 +37,16 @@ internal sealed class OutletBook(IBroker broker, Func<ProjectedEvent, Message?>?
         await DisposeAsync();
         foreach (var key in await _coordinator.ListAsync("reactions"))
             await _coordinator.DeleteAsync(key, (await _coordinator.ReadAsync(key))!.Version);
+        await RestartAsync(time);
+    }
+
+    /// <summary>Closes and opens the book. The outlet keeps its progress.</summary>
+    internal async Task RestartAsync(TimeProvider? time = null)
+    {
+        await DisposeAsync();
         _book = await new DaybookBuilder()
             .UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator)).UseProjectionSink(_ => new(new MemoryProjections()))
-            .Configure(o => o.Partitions = Partitions)
+            .Configure(o => o.Partitions = partitions).ConfigureProjections(o => o with { MaxRetryDelay = o.FirstRetryDelay })
             .AddEvent<Noted>()
             .AddOutlet(Outlet, broker, select, ReactionStart.Beginning)
             .OpenAsync(time: time);
@@ -65,13 +73,21 @@ internal sealed class OutletBook(IBroker broker, Func<ProjectedEvent, Message?>?
             await Projections.WaitForAsync(Reaction, position, new CancellationTokenSource(s_limit).Token);
     }
 
-    /// <summary>Checks that the log of each partition has exactly the events of the journal, in its order.</summary>
-    internal async Task ExpectAllOnceAsync(Func<int, Task<IReadOnlyList<Received>>> log)
+    internal async Task<ProjectionStatus> ParkedAsync(Position position)
     {
-        for (var partition = 0; partition < Partitions; partition++)
+        await Wait.UntilAsync(() => StatusOf(position) is var status
+            && (status.State == ProjectionState.Parked || status.Checkpoint > position.Offset), "the outlet parked");
+        Assert.Equal(ProjectionState.Parked, StatusOf(position).State);
+        return StatusOf(position);
+    }
+
+    /// <summary>Checks that the log of each partition has exactly the events of the journal, in its order.</summary>
+    internal async Task ExpectAllOnceAsync(Func<int, Task<IReadOnlyList<Received>>> log, IEnumerable<int>? except = null)
+    {
+        for (var partition = 0; partition < partitions; partition++)
         {
             var expected = _written.Where(w => w.Position.Partition.Value == partition).OrderBy(w => w.Position.Offset)
-                .Select(w => w.Number);
+                .Select(w => w.Number).Where(number => except?.Contains(number) != true);
             Assert.Equal(expected, (await log(partition)).Select(m => m.Number));
         }
     }

@@ -1,4 +1,7 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Daybook.Memory;
+using Daybook.Projections;
 using Daybook.Projections.Memory;
 
 namespace Daybook.Messaging.Tests;
@@ -77,6 +80,40 @@ public sealed class OutletProgressTests
         Assert.Equal(1, Logged("has no message"));
     }
 
+    [Fact]
+    public async Task Event_that_cannot_be_mapped_does_not_repeat_the_published_ones_of_its_batch()
+    {
+        await using var book = new OutletBook(_broker, e => e.Body is Noted { Number: 3 } ? throw new FormatException() : Message.Of(e), 1);
+        await book.OpenAsync();
+        await book.NoteAsync("note/a", 1);
+        await book.NoteAsync("note/a", 2);
+        var poison = await book.NoteAsync("note/a", 3);
+        await book.ParkedAsync(poison);
+
+        await book.OpenAsync();
+        await book.ParkedAsync(poison);
+
+        Assert.Equal([1, 2], _broker.Numbers);
+    }
+
+    [Fact]
+    public async Task Owner_whose_successor_has_published_stops_instead_of_reporting_a_restore()
+    {
+        await using var book = await OpenAsync();
+        await PublishAsync(book, 1);
+        var stored = (await _coordinator.ReadAsync("journals/0"))!;
+        var manifest = JsonNode.Parse(stored.Value.Span)!;
+        manifest["epoch"] = 2;
+        await _coordinator.UpdateAsync(stored.Key, JsonSerializer.SerializeToUtf8Bytes(manifest), stored.Version);
+        await _broker.PublishAsync([Brokers.Outgoing.Message(_broker.Producer!.Book, epoch: 2, offset: 50)]);
+        _broker.Lose(0);
+
+        await NoteAsync(book, 2);
+
+        await Wait.UntilAsync(() => RestorableBook.StatusOf(book).State is ProjectionState.Stopped or ProjectionState.Parked, "it halted");
+        Assert.Equal(ErrorCode.StaleEpoch, RestorableBook.StatusOf(book).Code);
+    }
+
     private int Logged(string text) => _log.Lines.Count(line => line.Contains(text, StringComparison.Ordinal));
 
     private ValueTask<Book> OpenAsync(MemoryProjections? sink = null) => new DaybookBuilder()
@@ -91,43 +128,4 @@ public sealed class OutletProgressTests
         Assert.IsType<Outcome.Accepted>(await book.Streams.AppendAsync(new StreamId("note/1"), ExpectedVersion.Any,
             Array.ConvertAll(numbers, n => new EventData("noted.v1", System.Text.Encoding.UTF8.GetBytes($$"""{"number":{{n}}}"""))),
             new CommandId(Guid.NewGuid()))).Position;
-
-    /// <summary>As with NATS, a publisher fails once the log is not as it left it.</summary>
-    private sealed class LossyBroker : IBroker, IPublisher
-    {
-        private readonly List<OutgoingMessage> _messages = [];
-        private Producer? _producer;
-
-        public bool IsDown { get; set; }
-
-        /// <summary>All events are in one stream, and numbered like their versions.</summary>
-        public IEnumerable<long> Numbers => _messages.Select(message => message.Recorded.Version.Value);
-
-        public LastMessage? Last { get; private set; }
-
-        public void Lose(int count)
-        {
-            _messages.RemoveRange(_messages.Count - count, count);
-            _producer = null;
-        }
-
-        public ValueTask<IPublisher> ClaimAsync(Producer producer, CancellationToken cancellationToken = default)
-        {
-            _producer = producer;
-            Last = _messages is [.., var last]
-                ? LastMessage.Read("the list", name => last.Headers.FirstOrDefault(header => header.Key == name).Value)
-                : null;
-            return new(this);
-        }
-
-        public ValueTask PublishAsync(IReadOnlyList<OutgoingMessage> messages, CancellationToken cancellationToken = default)
-        {
-            if (IsDown || _producer is null)
-                throw new DaybookException(ErrorCode.Unavailable, "The broker does not answer.");
-            _messages.AddRange(messages);
-            return default;
-        }
-
-        public ValueTask DisposeAsync() => default;
-    }
 }

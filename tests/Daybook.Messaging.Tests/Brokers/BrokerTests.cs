@@ -142,6 +142,23 @@ public abstract class BrokerTests
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task A_book_that_was_restored_in_place_parks_the_outlet_with_the_reason()
+    {
+        await using var folder = new RestorableBook(await BrokerAsync("restored"));
+        await folder.RunAsync(1);
+        folder.TakeSnapshot();
+        await folder.RunAsync(2, 3, 4, 5);
+        folder.Restore();
+
+        await using var book = await folder.OpenAsync();
+        var position = await RestorableBook.NoteAsync(book, 6);
+
+        var error = await Assert.ThrowsAsync<DaybookException>(
+            async () => await book.Projections.WaitForAsync(OutletBook.Reaction, position));
+        Assert.Contains("the journal was restored from a backup", error.Message, StringComparison.Ordinal);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task A_place_that_another_book_has_published_to_parks_the_outlet_with_the_reason()
     {
         var broker = await BrokerAsync("taken");

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Daybook.Projections;
 
 namespace Daybook.Messaging.Tests.Brokers;
 
@@ -8,6 +9,10 @@ internal static class Outgoing
 {
     internal static Producer Producer(Guid book, long epoch) =>
         new(book, OutletBook.Outlet, new PartitionId(0), OutletBook.Partitions, new Epoch(epoch));
+
+    /// <summary>The usual message of an event, with spaces after its JSON.</summary>
+    internal static Message Padded(ProjectedEvent projected, int spaces) =>
+        new(projected.Recorded.Stream.Value, (byte[])[.. projected.Recorded.Data.Span, .. Enumerable.Repeat((byte)' ', spaces)]);
 
     /// <summary>The event of a record; its number is the offset.</summary>
     internal static OutgoingMessage Message(Guid book, long epoch, long offset, byte[]? body = null)

@@ -66,9 +66,9 @@ public sealed class KafkaTests(MockKafka kafka) : BrokerTests, IClassFixture<Moc
         kafka.Refuse(FindCoordinator, KafkaCode.GroupAuthorizationFailed, count: 1000);
         try
         {
-            using var log = new TopicLog(new() { BootstrapServers = kafka.Servers }, new("group", 0), Wait.Limit, _ => { });
-            log.RequirePartitions(OutletBook.Partitions);
-            Assert.Equal(7, log.Last()!.Offset.Value);
+            using var log = new TopicLog(new(new() { BootstrapServers = kafka.Servers }, _ => { }, null), new("group", 0), Wait.Limit);
+            Assert.Equal(OutletBook.Partitions, log.CountPartitions());
+            Assert.Equal(7, log.Last(new Pace(Wait.Limit))!.Offset.Value);
         }
         finally
         {
@@ -79,7 +79,6 @@ public sealed class KafkaTests(MockKafka kafka) : BrokerTests, IClassFixture<Moc
     [Theory]
     [InlineData(KafkaCode.TransactionalIdAuthorizationFailed, "Write the transactional ids that begin with 'daybook-'")]
     [InlineData(KafkaCode.ClusterAuthorizationFailed, "IdempotentWrite")]
-    [InlineData(KafkaCode.InvalidTransactionTimeout, "Kafka did not accept events")]
     [InlineData(KafkaCode.ProducerFenced, "Another owner has claimed")]
     public async Task A_fatal_error_names_its_cause(KafkaCode code, string expected)
     {

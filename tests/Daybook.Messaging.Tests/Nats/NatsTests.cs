@@ -122,15 +122,59 @@ public sealed class NatsTests(SharedNats shared) : BrokerTests, IClassFixture<Sh
         await book.ExpectAllOnceAsync(partition => ReadAsync("idle", partition));
     }
 
+    [SkippableTheory(typeof(MissingToolException))]
+    [InlineData("twin", "Nats-Msg-Id", "same", 2)]
+    [InlineData("rollup", "Nats-Rollup", "all", 1)]
+    [InlineData("expected", "Nats-Expected-Stream", "other", 1)]
+    public async Task A_header_that_makes_the_server_drop_a_message_parks_the_outlet_at_it(string place, string name, string value, int at)
+    {
+        var headers = new Dictionary<string, string> { [name] = value };
+        await using var book = new OutletBook(await BrokerAsync(place), e => Message.Of(e) with { Headers = headers });
+        await book.OpenAsync();
+
+        var status = await book.ParkedAsync(await book.NoteAsync("note/a", 1, 2));
+
+        Assert.Equal(at, status.ParkedAt!.Version.Value);
+    }
+
+    /// <summary>Pins that the client counts the headers. The server would only close the connection.</summary>
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_message_that_only_its_headers_make_too_large_is_refused()
+    {
+        var book = Guid.NewGuid();
+        await using var publisher = await (await BrokerAsync("edge")).ClaimAsync(Outgoing.Producer(book, epoch: 1));
+
+        await Assert.ThrowsAsync<MessageRefusedException>(
+            () => publisher.PublishAsync([Outgoing.Message(book, epoch: 1, offset: 0, new byte[1024 * 1024 - 10])]).AsTask());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_sealed_stream_parks_the_outlet_without_blaming_an_event()
+    {
+        await using var connection = new NatsConnection(new NatsOpts { Url = (await shared.StartedAsync()).Url });
+        var context = new NatsJSContext(connection);
+        var stream = await context.CreateStreamAsync(new StreamConfig("test_sealed", ["test.sealed.*"]));
+        await context.UpdateStreamAsync(stream.Info.Config with { Sealed = true });
+        await using var book = new OutletBook(await BrokerAsync("sealed"));
+        await book.OpenAsync();
+
+        var status = await book.ParkedAsync(await book.NoteAsync("note/a", 1));
+
+        Assert.Contains("sealed stream", status.Error, StringComparison.Ordinal);
+        Assert.Null(status.ParkedAt);
+    }
+
     protected override byte[] TooLarge => new byte[2 * 1024 * 1024];
 
     protected override async Task<IBroker> BrokerAsync(string place) =>
         new NatsBroker(new NatsOpts { Url = (await shared.StartedAsync()).Url, RequestTimeout = TimeoutAt(place) }, $"test.{place}");
 
-    protected override async Task<IReadOnlyList<Received>> ReadAsync(string place, int partition)
+    protected override async Task<IReadOnlyList<Received>> ReadAsync(string place, int partition) =>
+        await ReadAsync(await shared.StartedAsync(), place, partition);
+
+    internal static async Task<IReadOnlyList<Received>> ReadAsync(NatsServer server, string place, int partition)
     {
-        await using var connection = new NatsConnection(
-            new NatsOpts { Url = (await shared.StartedAsync()).Url, HeaderEncoding = Encoding.UTF8 });
+        await using var connection = new NatsConnection(new NatsOpts { Url = server.Url, HeaderEncoding = Encoding.UTF8 });
         var consumer = await new NatsJSContext(connection).CreateOrderedConsumerAsync($"test_{place}");
         var received = new List<Received>();
         await foreach (var message in consumer.FetchNoWaitAsync<byte[]>(new NatsJSFetchOpts { MaxMsgs = 10_000 }))

@@ -17,23 +17,61 @@ public sealed class FakePulsar : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly Dictionary<string, FakeTopic> _topics = [];
     private readonly HashSet<FakeConnection> _connections = [];
+    private readonly Queue<(FakeConnection To, BaseCommand Response)> _delayed = [];
     private readonly int _port;
     private TcpListener _listener;
+    private int _sends;
 
     public FakePulsar()
     {
         _listener = new TcpListener(IPAddress.Loopback, 0);
         _listener.Start();
         _port = ((IPEndPoint)_listener.LocalEndpoint).Port;
+        Port = _port;
         _ = ServeAsync(_listener);
     }
 
-    internal Uri Url => new($"pulsar://127.0.0.1:{_port}");
+    /// <summary>The port that clients are told. Set it to that of a proxy.</summary>
+    internal int Port { get; set; }
+
+    internal Uri Url => new($"pulsar://127.0.0.1:{Port}");
 
     /// <summary>The partitioned topics. Any other topic is created on demand, without partitions.</summary>
     internal ConcurrentDictionary<string, int> Partitions { get; } = new();
 
     internal bool Deduplicates { get; set; } = true;
+
+    /// <summary>The limit that clients learn when they connect.</summary>
+    internal int MaxMessageBytes { get; set; } = 5 << 20;
+
+    /// <summary>The topics' own limit, which clients do not know.</summary>
+    internal int TopicMaxMessageBytes { get; set; } = int.MaxValue;
+
+    internal int EntriesPerLedger { get; set; } = int.MaxValue;
+
+    internal Func<ServerError?> RefuseProducer { get; set; } = () => null;
+
+    /// <summary>Chooses the error for a message, by its headers.</summary>
+    internal Func<Dictionary<string, string>, ServerError?> RefuseMessage { get; set; } = _ => null;
+
+    /// <summary>From a refusal on, responses are delayed until so many messages have arrived in all, as on a slow network.</summary>
+    internal int DelaysErrorsUntil { get; set; }
+
+    internal IReadOnlyList<(Dictionary<string, string> Headers, byte[] Body)> Read(string topic)
+    {
+        lock (_lock)
+            return [.. Topic(topic).Messages];
+    }
+
+    /// <summary>Without retention, a service deletes the messages that all subscriptions have consumed.</summary>
+    internal void DeleteConsumed()
+    {
+        lock (_lock)
+        {
+            foreach (var topic in _topics.Values)
+                topic.DeleteConsumed();
+        }
+    }
 
     /// <summary>Cuts all connections and takes no new ones, until <see cref="Up"/>.</summary>
     internal void Down()
@@ -99,7 +137,7 @@ public sealed class FakePulsar : IAsyncDisposable
         {
             case BaseCommand.Types.Type.Connect:
                 to.Send(new() { Type = BaseCommand.Types.Type.Connected,
-                    Connected = new() { ServerVersion = "fake", ProtocolVersion = 19, MaxMessageSize = 5 << 20 } });
+                    Connected = new() { ServerVersion = "fake", ProtocolVersion = 19, MaxMessageSize = MaxMessageBytes } });
                 break;
             case BaseCommand.Types.Type.PartitionedMetadata:
                 to.Send(new()
@@ -127,7 +165,7 @@ public sealed class FakePulsar : IAsyncDisposable
                 to.Send(Topic(command.Producer.Topic).Claim(to, command.Producer));
                 break;
             case BaseCommand.Types.Type.Send:
-                to.Send(_topics.Values.First(t => t.Knows(to, command.Send.ProducerId)).Append(to, command.Send, rest));
+                Append(to, command.Send, rest);
                 break;
             case BaseCommand.Types.Type.Subscribe:
                 to.Readers[command.Subscribe.ConsumerId] = (Topic(command.Subscribe.Topic), command.Subscribe.StartMessageId);
@@ -159,8 +197,17 @@ public sealed class FakePulsar : IAsyncDisposable
         }
     }
 
+    private void Append(FakeConnection from, CommandSend send, byte[] message)
+    {
+        _delayed.Enqueue((from, _topics.Values.First(t => t.Knows(from, send.ProducerId)).Append(from, send, message)));
+        if (++_sends < DelaysErrorsUntil && _delayed.Peek().Response.Type == BaseCommand.Types.Type.SendError)
+            return;
+        while (_delayed.TryDequeue(out var next))
+            next.To.Send(next.Response);
+    }
+
     private FakeTopic Topic(string name) =>
-        _topics.TryGetValue(name, out var topic) ? topic : _topics[name] = new FakeTopic(() => Deduplicates);
+        _topics.TryGetValue(name, out var topic) ? topic : _topics[name] = new FakeTopic(this);
 
     private static void Succeed(FakeConnection to, ulong request) =>
         to.Send(new() { Type = BaseCommand.Types.Type.Success, Success = new() { RequestId = request } });

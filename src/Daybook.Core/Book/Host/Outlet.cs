@@ -74,6 +74,11 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
         _published.MayGet(projected.Recorded) && !EngineEvents.IsEarlyErasure(projected.Recorded, _mergedPartitions)
         && _published.Admit(projected, outlet.Name, _context!.Logger) is not null;
 
+    /// <summary>Whether a later owner has taken over the feed's journal. Outside a book, that is assumed.</summary>
+    protected async ValueTask<bool> HasSuccessorAsync(IEventFeed feed, CancellationToken cancellationToken) =>
+        _context!.Book is not { } book
+        || (await book.Storage.ReadJournalAsync(feed.Partition, cancellationToken).ConfigureAwait(false))?.Epoch > feed.Epoch;
+
     /// <summary>Claims a partition at the destination, after the sink has accepted the epoch.</summary>
     /// <returns>The last message there; null if there is none.</returns>
     protected abstract ValueTask<(JournalOffset Offset, Guid Id)?> ClaimAsync(IEventFeed feed, CancellationToken cancellationToken);
