@@ -13,6 +13,7 @@ internal sealed class KafkaPublisher(
 {
     private volatile Error? _failure;
     private int _reports;
+    private bool _followsRefusal;
 
     public LastMessage? Last => last;
 
@@ -53,6 +54,8 @@ internal sealed class KafkaPublisher(
     private bool TryCommit(List<OutgoingMessage> messages, long bytes, CancellationToken cancellationToken)
     {
         var start = TimeProvider.System.GetTimestamp();
+        var followsRefusal = _followsRefusal;
+        _followsRefusal = false;
         _failure = null;
         try
         {
@@ -73,7 +76,10 @@ internal sealed class KafkaPublisher(
             pace.NoteFailed(bytes, took, isRefused);
             if (isRefused && messages is [var only])
                 throw KafkaErrors.Refused(only, cause);
-            return isRefused && isAborted ? false : throw KafkaErrors.Meaning(cause, place);
+            _followsRefusal = isRefused;
+            // A refusal leaves a gap in the producer's sequence numbers. The client repairs it by failing the next transaction.
+            var isRepair = followsRefusal && cause.Error.Code == KafkaCode.OutOfOrderSequenceNumber;
+            return isAborted && (isRefused || isRepair) ? false : throw KafkaErrors.Meaning(cause, place);
         }
         catch (Exception error) when (error is MessageRefusedException or OperationCanceledException)
         {

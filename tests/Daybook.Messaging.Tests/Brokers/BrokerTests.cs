@@ -141,7 +141,7 @@ public abstract class BrokerTests
         Assert.Equal([1, 12, 14, 15], (await ReadAsync("large", large.Partition.Value)).Select(m => m.Number));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_book_that_was_restored_in_place_parks_the_outlet_with_the_reason()
     {
         await using var folder = new RestorableBook(await BrokerAsync("restored"));

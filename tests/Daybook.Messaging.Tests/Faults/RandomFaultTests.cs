@@ -34,7 +34,7 @@ public sealed class RandomFaultTests
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Runs))]
     public Task Each_event_is_stored_once_or_parks_the_outlet(string broker, int seed) =>
-        RunAsync(broker, seed, Tier.Size(usual: 3, soak: 10), Bug.None);
+        RunAsync(broker, seed, Tier.Size(usual: 2, soak: 10), Bug.None);
 
     [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData("kafka", Bug.IgnoresFailures), InlineData("kafka", Bug.ForgetsLastMessage), InlineData("pulsar", Bug.IgnoresGaps)]

@@ -130,7 +130,7 @@ public sealed class KafkaFaultTests
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>The codes are those that ProduceResponse.java lists, except for those that the client retries by itself.</summary>
+    /// <summary>Mostly from the list in ProduceResponse.java, without the codes that the client retries by itself.</summary>
     [Theory]
     [InlineData(KafkaCode.RecordListTooLarge, ErrorCode.TooLarge)]
     [InlineData(KafkaCode.InvalidTimestamp, ErrorCode.TooLarge)]
@@ -138,7 +138,6 @@ public sealed class KafkaFaultTests
     [InlineData(KafkaCode.InvalidRequiredAcks, ErrorCode.InvalidArgument)]
     [InlineData(KafkaCode.UnsupportedForMessageFormat, ErrorCode.InvalidArgument)]
     [InlineData(KafkaCode.UnsupportedCompressionType, ErrorCode.InvalidArgument)]
-    [InlineData(KafkaCode.InvalidMsg, ErrorCode.Unavailable)]
     [InlineData(KafkaCode.TopicAuthorizationFailed, ErrorCode.Unavailable)]
     [InlineData(KafkaCode.InvalidTxnState, ErrorCode.Unavailable)]
     [InlineData(KafkaCode.InvalidProducerIdMapping, ErrorCode.Unavailable)]

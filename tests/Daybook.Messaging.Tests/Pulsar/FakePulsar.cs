@@ -206,8 +206,8 @@ public sealed class FakePulsar : IAsyncDisposable
             next.To.Send(next.Response);
     }
 
-    private FakeTopic Topic(string name) =>
-        _topics.TryGetValue(name, out var topic) ? topic : _topics[name] = new FakeTopic(this);
+    private FakeTopic Topic(string name) => _topics.TryGetValue(name, out var topic) ? topic
+        : _topics[name] = new FakeTopic(this, int.TryParse(name.Split("-partition-")[^1], out var partition) ? partition : -1);
 
     private static void Succeed(FakeConnection to, ulong request) =>
         to.Send(new() { Type = BaseCommand.Types.Type.Success, Success = new() { RequestId = request } });

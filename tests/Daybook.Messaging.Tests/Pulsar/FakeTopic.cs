@@ -5,7 +5,7 @@ namespace Daybook.Messaging.Tests.Pulsar;
 
 /// <summary>The messages of a topic, and the producer that may add to them. Comments name the files of apache/pulsar that it follows.
 /// </summary>
-internal sealed class FakeTopic(FakePulsar service)
+internal sealed class FakeTopic(FakePulsar service, int partition)
 {
     private const int MetadataAt = 10;
 
@@ -17,12 +17,13 @@ internal sealed class FakeTopic(FakePulsar service)
     private ulong _epoch;
     private int _deleted;
 
+    /// <summary>ServerCnx.java: an empty topic has the id -1, with the number of its partition.</summary>
     internal MessageIdData LastId => _messages.Count > _deleted ? Id(_messages.Count - 1) : None;
 
     /// <summary>All that it has ever stored, as a subscription gets it.</summary>
     internal IEnumerable<(Dictionary<string, string> Headers, byte[] Body)> Messages => _messages.Select(Parse);
 
-    private static MessageIdData None => new() { LedgerId = ulong.MaxValue, EntryId = ulong.MaxValue };
+    private MessageIdData None => new() { LedgerId = ulong.MaxValue, EntryId = ulong.MaxValue, Partition = partition };
 
     internal bool Knows(FakeConnection connection, ulong producer) => _known.Contains((connection, producer));
 
