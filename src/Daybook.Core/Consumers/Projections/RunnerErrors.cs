@@ -12,7 +12,8 @@ internal static class RunnerErrors
         var what = $"{status.Projection.Label} on partition {at.Partition} is {(isParked ? "parked" : "stopped")} at " +
             $"offset {at.Offset}: {status.Error}";
         var code = isParked ? ErrorCode.PoisonEvent : status.Code == ErrorCode.OtherBook ? ErrorCode.OtherBook : ErrorCode.NotOwner;
-        return new DaybookException(code, isParked ? $"{what.TrimEnd('.')}. {Cure(status, at.Partition)}" : what, ExceptionText.Readable(cause));
+        var message = isParked ? $"{what.TrimEnd('.')}. {Cure(status, at.Partition)}" : what;
+        return new DaybookException(code, message, ExceptionText.Readable(cause));
     }
 
     /// <summary>It is not transient, so that callers do not wait for an operator.</summary>
