@@ -69,7 +69,7 @@ internal static class ImportCommand
             await ImportWarnings.WriteUnscopedAsync(unscoped, output).ConfigureAwait(false);
             using var streams = new TemporaryMap<CopiedStream>();
             await CopyAsync(store, map, to, streams, words).ConfigureAwait(false);
-            return await CompareAsync(store, streams, to, words).ConfigureAwait(false);
+            return await CompareAsync(store, map, streams, to, words).ConfigureAwait(false);
         }
         catch (Exception error) when (error is NpgsqlException or ArgumentException or FormatException)
         {
@@ -86,10 +86,17 @@ internal static class ImportCommand
         await output.WriteLineAsync(
             $"Wrote '{file}' with the event types ({map.Events.Count}) and aggregates ({map.Streams.Count}) of the store. Nothing was " +
             "copied yet: set the names that they have in the book, then run the same command again.").ConfigureAwait(false);
+        if (map.Events.Values.Contains(null))
+            await output.WriteLineAsync("Some event classes share an alias. Replace each null under \"events\".").ConfigureAwait(false);
+        if (map.Types is not null)
+            await output.WriteLineAsync(
+                "The events name the classes of some members in $type. Under \"types\", replace each null with the discriminator of " +
+                $"that class's [JsonDerivedType], or with \"{ImportMap.Omit}\".").ConfigureAwait(false);
         if (map.Members is not null)
             await output.WriteLineAsync(
-                "The events have names in snake case, which Daybook reads as zero or null unless they are renamed. Check \"members\", " +
-                "and replace each null. Map a dictionary key, or a name that [JsonPropertyName] gives, to itself.").ConfigureAwait(false);
+                "The events have names in snake case or kebab case, which Daybook reads as zero or null unless they are renamed. Check " +
+                "\"members\", and replace each null. Map a dictionary key, or a name that [JsonPropertyName] gives, to itself.")
+                .ConfigureAwait(false);
         if (map.Tenants is not null)
             await output.WriteLineAsync("Some tenants have names that Daybook does not allow. Give them others under \"tenants\".")
                 .ConfigureAwait(false);
@@ -104,8 +111,8 @@ internal static class ImportCommand
         if (existing is not null)
             existing.ExpectPlacement(to.GivenPlacement);
         else if (!to.AllowsUnmatched)
-            await StoredBook.CheckPlacementAsync(PlacementRule.Spread, to.Layout.Placement, store.ReadStreamsAsync().Select(map.NameOf))
-                .ConfigureAwait(false);
+            await StoredBook.CheckPlacementAsync(PlacementRule.Spread, to.Layout.Placement,
+                store.ReadStreamsAsync().Where(stream => map.Copies(stream.Type)).Select(map.NameOf)).ConfigureAwait(false);
         using var before = new MartenCheck(isByTenant: false);
         await using (var open = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false))
         {
@@ -129,12 +136,14 @@ internal static class ImportCommand
     }
 
     /// <summary>Opens the book again, so that what is compared comes from its journals.</summary>
-    private static async Task<int> CompareAsync(MartenStore store, TemporaryMap<CopiedStream> streams, BookTarget to, ParseResult words)
+    private static async Task<int> CompareAsync(
+        MartenStore store, ImportMap map, TemporaryMap<CopiedStream> streams, BookTarget to, ParseResult words)
     {
         await using var book = await TargetBook.OpenAsync(to.Address, to.Layout).ConfigureAwait(false);
         using var check = new MartenCheck(await store.NumbersByTenantAsync().ConfigureAwait(false));
         await check.CountAsync(book, stream => streams[stream] is not null, words.InvocationConfiguration.Error).ConfigureAwait(false);
-        return await check.CompareAsync(streams, to.Report, words.InvocationConfiguration.Output).ConfigureAwait(false) ? Equal : Found;
+        return await check.CompareAsync(streams, map.Vanished(), to.Report, words.InvocationConfiguration.Output).ConfigureAwait(false)
+            ? Equal : Found;
     }
 
     private sealed record MartenSource(PostgresAddress Database, string Schema);

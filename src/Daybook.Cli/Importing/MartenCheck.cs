@@ -38,19 +38,27 @@ internal sealed class MartenCheck(bool isByTenant) : IDisposable
         });
 
     /// <returns>Whether both sides are equal.</returns>
-    public async Task<bool> CompareAsync(TemporaryMap<CopiedStream> streams, string? report, TextWriter output)
+    public async Task<bool> CompareAsync(TemporaryMap<CopiedStream> streams, VanishedStreams expected, string? report, TextWriter output)
     {
-        var lines = streams.InOrder().Select(s => (s.Key, Marten: s.Value.Tally, Book: There[s.Key] ?? default));
+        var vanished = There.InOrder().Where(s => streams[s.Key] is null && expected.IsUndecided(s.Key, s.Value))
+            .Select(s => (s.Key, Marten: default(MartenTally), Book: s.Value));
+        var lines = streams.InOrder().Select(s => (s.Key, Marten: s.Value.Tally, Book: There[s.Key] ?? default)).Concat(vanished);
         if (report is not null)
             await File.WriteAllLinesAsync(report, lines.Select(l => Line(l.Key, l.Marten.Content, l.Book.Content)).Prepend(Headline))
                 .ConfigureAwait(false);
         var (all, different, hasSameEvents) = (0L, 0L, true);
+        var gone = 0L;
+        string? firstGone = null;
         foreach (var (stream, marten, copy) in lines)
         {
+            if (marten.Content.Events == 0 && gone++ == 0)
+                firstGone = stream;
             (all, hasSameEvents) = (all + 1, hasSameEvents && marten.Content == copy.Content);
             if (marten != copy && different++ < MostDifferences)
                 await LineWriter.KeepingLayout(output).WriteLineAsync($"differs: {Difference(stream, marten, copy)}").ConfigureAwait(false);
         }
+        if (firstGone is not null)
+            await output.WriteLineAsync(VanishedStreams.Describe(gone, firstGone)).ConfigureAwait(false);
         if (_misplaced > 0)
             await output.WriteLineAsync($"The book has {Plural.Of(_misplaced, "event")} later than in Marten's order.")
                 .ConfigureAwait(false);
@@ -65,7 +73,8 @@ internal sealed class MartenCheck(bool isByTenant) : IDisposable
     public void Dispose() => There.Dispose();
 
     private static string Difference(string stream, MartenTally marten, MartenTally book) =>
-        marten.Content != book.Content ? Line(stream, marten.Content, book.Content)
+        marten.Content.Events == 0 ? $"{stream}\tis not in Marten"
+        : marten.Content != book.Content ? Line(stream, marten.Content, book.Content)
         : marten.History != book.History ? $"{stream}\thas other times or numbers, as after an import by a release before 0.5.0"
         : $"{stream}\twas {(marten.IsArchived ? "archived" : "unarchived")} in Marten after its last event was copied";
 

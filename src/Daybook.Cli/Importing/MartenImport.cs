@@ -62,7 +62,7 @@ internal sealed class MartenImport(
     {
         await foreach (var e in store.ReadAsync().ConfigureAwait(false))
         {
-            if (Take(_current = e, there) is { } missing)
+            if (map.Copies(e.Stream.Type) && Take(_current = e, there) is { } missing)
             {
                 yield return ([missing], null);
                 _appended++;
@@ -81,7 +81,7 @@ internal sealed class MartenImport(
         var stream = map.NameOf(e.Stream);
         var copied = streams[stream.Value] ?? new CopiedStream(e.Identity, 0, default);
         var version = copied.Tally.Content.Events + 1;
-        var recorded = new RecordedEvent(stream, new StreamVersion(version), default, map.Events[e.Type], map.BodyOf(e),
+        var recorded = new RecordedEvent(stream, new StreamVersion(version), default, map.NameOf(e.Type), map.BodyOf(e),
             MetadataOf(e, map.ScopeOf(e.Stream)));
         EventJson.Check(recorded);
         streams[stream.Value] = copied = copied.With(e, recorded);
@@ -89,8 +89,9 @@ internal sealed class MartenImport(
         var found = there[stream.Value]?.Content ?? default;
         if (version == found.Events && copied.Tally.Content != found)
             throw new DaybookException(ErrorCode.VersionMismatch,
-                $"the stream '{stream}' of the book has other events. Import into a new book, or with the mapping file of the first " +
-                "import. If that has no \"members\", do not add any; \"otherMembers\": \"keep\" copies the bodies unchanged.");
+                $"the stream '{stream}' of the book has other events. If they have changed in Marten, import into a new book. Otherwise " +
+                "use the mapping file of the first import. To copy as an earlier release did, add \"keepTypeNames\": true, map the event " +
+                $"type \"tombstone\" to \"{ImportMap.Omit}\", and add \"otherMembers\": \"keep\" if the file has no \"members\".");
         return version > found.Events ? recorded : null;
     }
 
@@ -120,7 +121,7 @@ internal sealed class MartenImport(
 
     private static DaybookException NotCopied(MartenEvent e, DaybookException error) => new(error.Code, string.Create(
         CultureInfo.InvariantCulture,
-        $"Event {e.Sequence} ('{e.Type}' of stream '{e.Stream.Id}', version {e.Version}) cannot be copied: {error.Message}"), error);
+        $"Event {e.Sequence} ('{e.Type.Alias}' of stream '{e.Stream.Id}', version {e.Version}) cannot be copied: {error.Message}"), error);
 }
 
 /// <summary>What was read of a stream.</summary>
@@ -136,9 +137,9 @@ internal readonly record struct CopiedStream(MartenStream Stream, long Version, 
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"in the book it would have the name of stream '{Stream.Id}' of '{Stream.Type}', tenant '{Stream.Tenant ?? "default"}'. " +
                 "In the mapping file, name the streams of tenants 'category/{scope}{id}', and give each aggregate its own category.");
-        if (e.Version <= Version && e.Version != 1) // an archived stream may have been started again
+        if (e.Version <= Version && Tally.IsArchived == e.IsArchived) // the mapping file may join a restarted stream with its archived one
             throw new DaybookException(ErrorCode.Corrupted,
-                $"it follows version {Version}, so the stream has a version twice or is only partly archived. Repair it in Marten.");
+                $"it follows version {Version}, so the stream has a version twice. Repair it in Marten.");
         return new CopiedStream(Stream, e.Version, Tally.With(recorded));
     }
 }

@@ -10,7 +10,6 @@ namespace Daybook.Cli.Importing;
 internal sealed class MartenStore : IAsyncDisposable
 {
     private const string DefaultTenant = "*DEFAULT*";
-    private const string Tombstone = "tombstone"; // stands for a number that was drawn for an append that failed
 
     /// <summary>How long Marten's own readers wait at a gap.</summary>
     private static readonly TimeSpan s_gapPatience = TimeSpan.FromSeconds(3);
@@ -18,11 +17,12 @@ internal sealed class MartenStore : IAsyncDisposable
     private readonly NpgsqlDataSource _source;
     private readonly NpgsqlConnection _connection;
     private readonly MartenTables _tables;
+    private string _isWanted = "true";
 
     private MartenStore(NpgsqlDataSource source, NpgsqlConnection connection, MartenTables tables) =>
         (_source, _connection, _tables) = (source, connection, tables);
 
-    private string IsVisible => $"e.type <> '{Tombstone}' and not {_tables.IsSkipped}";
+    private string IsVisible => $"not {_tables.IsTombstone} and not {_tables.IsSkipped} and {_isWanted}";
 
     private string IsCopied => $"{IsVisible} and e.seq_id <= {Last}";
 
@@ -53,17 +53,19 @@ internal sealed class MartenStore : IAsyncDisposable
         }
     }
 
-    /// <summary>The aliases of all event types, and of all aggregates that have streams, with an empty one for streams without.</summary>
-    public async Task<(IReadOnlyList<string> Events, IReadOnlyList<string> Streams)> TypesAsync()
-    {
-        var events = await TextsAsync($"select distinct e.type from {_tables.Events} e where {IsCopied} order by 1").ConfigureAwait(false);
-        var streams = await TextsAsync(
-            $"""
-            select distinct coalesce(s.type, '') from {_tables.Streams} s
-            where exists (select from {_tables.Events} e where e.stream_id = s.id and {IsCopied}) order by 1
-            """).ConfigureAwait(false);
-        return (events, streams);
-    }
+    /// <summary>The types of all events.</summary>
+    public Task<List<MartenType>> EventTypesAsync() => RowsAsync(
+        $"select distinct e.type, {_tables.Class} from {_tables.Events} e where {IsCopied} order by 1, 2",
+        row => new MartenType(row.GetString(0), row.GetString(1)));
+
+    /// <summary>Hides the events of these types from all later calls.</summary>
+    public void LeaveOut(IEnumerable<MartenType> types) => _isWanted = string.Join(" and ",
+        types.Select(type => $"not (e.type = {Literal(type.Alias)} and {_tables.Class} = {Literal(type.Class)})").Prepend("true"));
+
+    /// <summary>Each <see cref="MartenStream.Type"/>, with the id of one such stream.</summary>
+    public Task<List<(string Type, string Id)>> StreamTypesAsync() => RowsAsync(
+        $"select type, min(id) from ({_tables.SelectStreams(IsCopied)}) s (tenant_id, id, type) group by 1 order by 1",
+        row => (row.GetString(0), row.GetString(1)));
 
     /// <summary>Each tenant but the default one, once for each alias that its streams have.</summary>
     public Task<List<(string Tenant, string Type)>> TenantsAsync() => RowsAsync(
@@ -86,6 +88,16 @@ internal sealed class MartenStore : IAsyncDisposable
     public Task<List<(string Name, bool IsMember)>> SnakeCaseNamesAsync(string[] except, int most) =>
         RowsAsync(_tables.SelectNames(IsCopied), row => (row.GetString(0), row.GetBoolean(1)), MemberNames.SnakeCase, except, most);
 
+    /// <inheritdoc cref="MartenTables.SelectNamesOfCasing"/>
+    public Task<List<string>> NamesOfCasingAsync(string pattern, string[] except, int most, string[] kept) =>
+        RowsAsync(_tables.SelectNamesOfCasing(IsCopied), row => row.GetString(0), pattern, except, most, kept);
+
+    /// <inheritdoc cref="MartenTables.SelectTypeNames"/>
+    public Task<IReadOnlyList<string>> TypeNamesAsync() => TextsAsync(_tables.SelectTypeNames(IsCopied));
+
+    /// <inheritdoc cref="MartenTables.SelectTypesWithReferences"/>
+    public Task<IReadOnlyList<string>> TypesWithReferencesAsync() => TextsAsync(_tables.SelectTypesWithReferences(IsCopied));
+
     /// <summary>How many streams are archived.</summary>
     public async Task<long> ArchivedAsync()
     {
@@ -101,7 +113,7 @@ internal sealed class MartenStore : IAsyncDisposable
     /// <summary>The streams that lack some of their events: those that Marten has compacted, or the others.</summary>
     public Task<IReadOnlyList<string>> IncompleteAsync(bool compacted) => TextsAsync(
         $"""
-        select e.stream_id::text from {_tables.Events} e where e.type <> '{Tombstone}' group by {_tables.StreamKey}
+        select e.stream_id::text from {_tables.Events} e where not {_tables.IsTombstone} group by {_tables.StreamKey}
         having {(compacted ? "" : "count(*) < max(e.version) and not")} bool_or({_tables.IsCompacted}) order by 1
         """);
 
@@ -175,16 +187,20 @@ internal sealed class MartenStore : IAsyncDisposable
     {
         var (sequence, id) = (row.GetInt64(0), row.GetGuid(1));
         var stream = Stream(row, 2);
-        var (version, type, isBinary) = (row.GetInt64(5), row.GetString(6), row.GetBoolean(7));
-        if (isBinary)
+        var version = row.GetInt64(5);
+        var type = new MartenType(row.GetString(6), row.GetString(7));
+        if (row.GetBoolean(8))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The event {sequence} of type '{type}' has a binary body (UseBinarySerializer); only JSON can be imported.");
-        return new MartenEvent(sequence, id, stream, version, type, row.GetFieldValue<byte[]>(8), row.GetFieldValue<DateTimeOffset>(9))
+                $"The event {sequence} of type '{type.Alias}' has a binary body (UseBinarySerializer); only JSON can be imported.");
+        return new MartenEvent(sequence, id, stream, version, type, row.GetFieldValue<byte[]>(9), row.GetFieldValue<DateTimeOffset>(10))
         {
-            CausationId = Text(row, 10), CorrelationId = Text(row, 11), User = Text(row, 12), Headers = Text(row, 13),
-            IsArchived = row.GetBoolean(14), HasStreamOfTenant = _tables.HasStreamsPerTenant,
+            CausationId = Text(row, 11), CorrelationId = Text(row, 12), User = Text(row, 13), Headers = Text(row, 14),
+            IsArchived = row.GetBoolean(15), HasStreamOfTenant = _tables.HasStreamsPerTenant,
         };
     }
+
+    private static string Literal(string text) =>
+        $"E'{text.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";
 
     private static MartenStream Stream(NpgsqlDataReader row, int first) =>
         new(Tenant(row, first), row.GetString(first + 1), row.GetString(first + 2));

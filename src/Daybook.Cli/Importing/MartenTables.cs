@@ -9,6 +9,9 @@ namespace Daybook.Cli.Importing;
 internal sealed class MartenTables
 {
     private const string Known = "Marten 7 to 9";
+    private const string StreamType =
+        $"coalesce(s.type, '') || case when e.is_archived and r.stream_id is not null then '{MartenStream.BeforeRestart}' else '' end";
+
     private static readonly string[] s_required = ["seq_id", "id", "stream_id", "version", "data", "type", "timestamp", "tenant_id",
         "is_archived"];
     private static readonly string[] s_optional = ["mt_dotnet_type", "bdata", "correlation_id", "causation_id", "headers", "user_name",
@@ -41,6 +44,18 @@ internal sealed class MartenTables
     /// <summary>The condition that event <c>e</c> is the snapshot which replaced the earlier events of a compacted stream.</summary>
     public string IsCompacted => $"(e.type ilike 'compacted<%' or coalesce({Text("mt_dotnet_type")}, '') like '%Events.Compacted`1%')";
 
+    /// <summary>The <see cref="MartenType.Class"/> of event <c>e</c>. The arguments of a generic class are stored with versions.</summary>
+    public string Class => $"regexp_replace(coalesce({Text("mt_dotnet_type")}, ''), ', (Version|Culture|PublicKeyToken)=[^],]*', '', 'g')";
+
+    /// <summary>The condition that event <c>e</c> only fills the number of an append that failed. An application's class can have the same
+    /// alias. Marten's has moved between assemblies, and is stored in a stream whose version stays 0.</summary>
+    public string IsTombstone =>
+        $"""
+        case when {Text("mt_dotnet_type")} <> ''
+            then {Text("mt_dotnet_type")} like any (array['%.Tombstone, Marten', '%.Tombstone, JasperFx.Events'])
+            else e.type = 'tombstone' and not exists (select from {Streams} s where {_sameStream} and s.version > 0) end
+        """;
+
     /// <summary>The condition that event <c>e</c> has tags in the table of events.</summary>
     public string HasTags => $"coalesce({Text("tags")}, '') <> ''";
 
@@ -50,6 +65,14 @@ internal sealed class MartenTables
         select relname::text from pg_class where relkind in ('r', 'p') and starts_with(relname, 'mt_event_tag_')
             and relnamespace = (select relnamespace from pg_class
                 where oid = '{Events.Replace("'", "''", StringComparison.Ordinal)}'::regclass)
+        """;
+
+    /// <summary>The events <c>e</c> with their streams <c>s</c>, and with <c>r</c> if the stream has archived and live events.</summary>
+    private string EventsOfStreams =>
+        $"""
+        {Events} e left join {Streams} s on {_sameStream}
+        left join (select {StreamKey} from {Events} e group by {StreamKey} having bool_or(e.is_archived) and not bool_and(e.is_archived)) r
+            on r.stream_id = e.stream_id{(HasStreamsPerTenant ? " and r.tenant_id = e.tenant_id" : "")}
         """;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no event store, or one of an unknown
@@ -88,16 +111,16 @@ internal sealed class MartenTables
     /// <summary>The statement that selects events in order.</summary>
     public string Select(string where) =>
         $"""
-        select e.seq_id, e.id, e.tenant_id, e.stream_id::text, coalesce(s.type, ''), e.version::bigint, e.type, {(_columns.Contains("bdata") ? "e.bdata is not null" : "false")},
+        select e.seq_id, e.id, e.tenant_id, e.stream_id::text, {StreamType}, e.version::bigint, e.type, {Class},
+            {(_columns.Contains("bdata") ? "e.bdata is not null" : "false")},
             convert_to(e.data::text, 'UTF8'), e.timestamp, {Text("causation_id")}, {Text("correlation_id")},
             {Text("user_name")}, {Text("headers")}, coalesce(e.is_archived, false)
-        from {Events} e left join {Streams} s on {_sameStream} where {where} order by e.seq_id, e.tenant_id
+        from {EventsOfStreams} where {where} order by e.seq_id, e.tenant_id
         """;
 
     /// <summary>The tenant, id and aggregate of the streams that have such events.</summary>
     public string SelectStreams(string where) =>
-        $"select distinct e.tenant_id, e.stream_id::text, coalesce(s.type, '') from {Events} e left join {Streams} s on {_sameStream} " +
-        $"where {where}";
+        $"select distinct e.tenant_id, e.stream_id::text, {StreamType} from {EventsOfStreams} where {where}";
 
     /// <summary>The tenant and number of each such event for which an earlier version has a higher number, and the highest of those.
     /// An archived stream may have been started again, with versions of its own.</summary>
@@ -128,6 +151,33 @@ internal sealed class MartenTables
             and name ~ $1 and name <> all ($2)
         group by name order by count(*) desc, name limit $3
         """;
+
+    /// <summary>The names in such events that match <c>$1</c> and are not in <c>$2</c>, at most <c>$3</c>. There are none unless an event
+    /// has a matching member of its own that is not in <c>$4</c>.</summary>
+    public string SelectNamesOfCasing(string where) =>
+        $"""
+        select distinct name from {Events} e, {Objects("0 to last")} part, jsonb_object_keys(part) name
+        where {where} and name ~ $1 and name <> all ($2) and exists (
+            select from {Events} e, {Objects("0")} body, jsonb_object_keys(body) own where {where} and own ~ $1 and own <> all ($4))
+        order by 1 limit $3
+        """;
+
+    /// <summary>The .NET type names of the objects within such events, except for those that only wrap an array or a value.</summary>
+    public string SelectTypeNames(string where) =>
+        $"""
+        select distinct part ->> '$type' from {Events} e, {Objects("1 to last", """@."$type" like_regex "," """)} part
+        where {where} and not part ?| array['$values', '$value'] order by 1
+        """;
+
+    /// <summary>The aliases of such events in which a serializer has numbered the objects, to refer to them.</summary>
+    public string SelectTypesWithReferences(string where) =>
+        $"""
+        select distinct e.type from {Events} e, {Objects("0 to last", """@."$id" == "1" """)} part where {where} order by 1
+        """;
+
+    /// <summary>The objects in the body of event <c>e</c> that are at these levels and meet a condition.</summary>
+    private static string Objects(string levels, string condition = """@.type() == "object" """) =>
+        $"jsonb_path_query(e.data::jsonb, 'strict $.**{{{levels}}} ? ({condition})')";
 
     private string Text(string column) => _columns.Contains(column) ? $"e.{column}::text" : "null::text";
 

@@ -16,6 +16,9 @@ internal sealed class MemberNames(IReadOnlyDictionary<string, string?> listed, s
     /// <summary>Matches a snake-case name, both in .NET and in PostgreSQL. Characters beyond ASCII count as letters.</summary>
     public const string SnakeCase = @"^_*([a-z]|[^\x01-\x7F])([a-z0-9]|[^\x01-\x7F])*(_+([a-z0-9]|[^\x01-\x7F])+)+$";
 
+    /// <summary>Kebab case and upper snake case. Each word begins with a letter, so GUIDs and dates do not match.</summary>
+    private const string OtherCasings = "^([a-z][a-z0-9]*(-[a-z][a-z0-9]*)+|[A-Z][A-Z0-9]*([-_][A-Z][A-Z0-9]*)+)$";
+
     private const string Keep = "keep";
     private const string CamelCase = "camelCase";
     private const int MostProposed = 500;
@@ -25,35 +28,43 @@ internal sealed class MemberNames(IReadOnlyDictionary<string, string?> listed, s
 
     private readonly bool _renames = others == CamelCase || listed.Any(name => name.Value is not null && name.Value != name.Key);
 
-    /// <summary>The most frequent snake-case names of a store. Those that may be dictionary keys get no name.</summary>
+    /// <summary>The names of a store that need a decision. Those that may be dictionary keys get no name.</summary>
     /// <returns>Null if it has none.</returns>
-    public static async Task<Dictionary<string, string?>?> ProposeAsync(MartenStore store) =>
-        await store.SnakeCaseNamesAsync([], MostProposed).ConfigureAwait(false) is { Count: > 0 } found
-            ? found.OrderBy(each => each.Name, StringComparer.Ordinal)
-                .ToDictionary(each => each.Name, each => each.IsMember ? ToCamelCase(each.Name) : null)
-            : null;
+    public static async Task<Dictionary<string, string?>?> ProposeAsync(MartenStore store)
+    {
+        var proposed = (await store.SnakeCaseNamesAsync([], MostProposed).ConfigureAwait(false))
+            .OrderBy(each => each.Name, StringComparer.Ordinal)
+            .ToDictionary(each => each.Name, each => each.IsMember ? ToCamelCase(each.Name) : null);
+        foreach (var name in await store.NamesOfCasingAsync(OtherCasings, [], MostProposed, []).ConfigureAwait(false))
+            proposed[name] = null;
+        return proposed.Count > 0 ? proposed : null;
+    }
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a snake-case name has no valid decision.</exception>
-    public async Task CheckAsync(MartenStore store)
+    /// <summary>Describes the names that have no decision.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a decision is not valid.</exception>
+    public async IAsyncEnumerable<string> FindAsync(MartenStore store)
     {
         if (others is not (null or Keep or CamelCase))
             throw Bad($"In the mapping file, \"otherMembers\" is '{others}'. Use \"{Keep}\" or \"{CamelCase}\".");
         if (listed.FirstOrDefault(name => name.Value is not null && string.IsNullOrWhiteSpace(name.Value)) is { Key: { } blank })
             throw Bad($"In the mapping file, the member '{blank}' has an empty name. To keep it, write \"{blank}\": \"{blank}\".");
-        if (others is not null)
-            return;
+        if (others == Keep)
+            yield break;
         string[] decided = [.. listed.Where(name => name.Value is not null).Select(name => name.Key)];
-        var open = await store.SnakeCaseNamesAsync(decided, MostNamed + 1).ConfigureAwait(false);
-        if (open.Count == 0)
-            return;
+        string[] kept = [.. decided.Where(name => listed[name] == name)];
+        if (await store.NamesOfCasingAsync(OtherCasings, decided, MostNamed + 1, kept).ConfigureAwait(false) is [var odd, ..] all)
+            yield return $"Marten's events have names in kebab case or upper snake case: {Some(all)}. Daybook would read such members " +
+                $"as zero or null. In the mapping file, give each the name of its property: \"members\": {{ \"{odd}\": \"Name\" }}. Map " +
+                "a dictionary key, or a name that [JsonPropertyName] gives or that an earlier release has copied, to itself.";
+        if (others is not null || await store.SnakeCaseNamesAsync(decided, MostNamed + 1).ConfigureAwait(false) is not [_, ..] open)
+            yield break;
         var first = open[0].Name;
-        throw Bad(
-            $"Marten's events have names in snake case: {string.Join(", ", open.Take(MostNamed).Select(each => $"'{each.Name}'"))}" +
-            $"{(open.Count > MostNamed ? ", and others" : "")}. Daybook would read such members as zero or null, so nothing was copied. " +
+        yield return $"Marten's events have names in snake case: {Some(open.ConvertAll(each => each.Name))}. " +
+            "Daybook would read such members as zero or null, so nothing was copied. " +
             $"In the mapping file, rename each member: \"members\": {{ \"{first}\": \"{ToCamelCase(first)}\" }}. Map a dictionary key, " +
             $"or a name that [JsonPropertyName] gives, to itself. \"otherMembers\": \"{CamelCase}\" or \"{Keep}\" decides all the rest. " +
             $"To resume an import that an earlier release began, add only \"otherMembers\": \"{Keep}\", and give such members " +
-            "[JsonPropertyName].");
+            "[JsonPropertyName].";
     }
 
     /// <summary>A body with the new names. All its other bytes stay as they are.</summary>
@@ -95,6 +106,9 @@ internal sealed class MemberNames(IReadOnlyDictionary<string, string?> listed, s
                 "names under \"members\" in the mapping file.");
         return name == stored ? null : name;
     }
+
+    private static string Some(List<string> names) =>
+        string.Join(", ", names.Take(MostNamed).Select(name => $"'{name}'")) + (names.Count > MostNamed ? ", and others" : "");
 
     private static string ToCamelCase(string name)
     {
