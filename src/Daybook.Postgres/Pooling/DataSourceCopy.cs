@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Npgsql;
 
@@ -5,11 +6,14 @@ namespace Daybook.Postgres.Pooling;
 
 /// <summary>
 /// Makes a second pool with everything that a data source was built with: certificates, password provider, initializer and type mappings.
-/// Npgsql's public <c>CloneWith</c> loses most of that, and makes a pool for each password. So this uses internal members of Npgsql 10.
+/// Npgsql's public <c>CloneWith</c> loses most of that, and makes a pool for each password. So this uses internal members, which
+/// Npgsql 10 and 11 have.
 /// </summary>
 internal static class DataSourceCopy
 {
     private const string Configuration = "Npgsql.NpgsqlDataSourceConfiguration, Npgsql";
+    private const string Pool = "Npgsql.PoolingDataSource, Npgsql";
+    private const BindingFlags AnyInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     /// <summary>Why the running version of Npgsql allows no copy; null if it does.</summary>
     internal static string? ObstacleOf(NpgsqlDataSource source)
@@ -17,6 +21,13 @@ internal static class DataSourceCopy
         try
         {
             _ = (SettingsOf(source), ConfigurationOf(source), PasswordOf(source));
+
+            // Calling a constructor would start a periodic password provider.
+            Type[] parameters = [typeof(NpgsqlConnectionStringBuilder), Type.GetType(Configuration, throwOnError: true)!];
+            _ = Type.GetType(Pool, throwOnError: true)!.GetConstructor(AnyInstance, parameters)
+                ?? throw new MissingMethodException(Pool, ".ctor");
+            _ = typeof(NpgsqlMultiHostDataSource).GetConstructor(AnyInstance, parameters)
+                ?? throw new MissingMethodException(nameof(NpgsqlMultiHostDataSource), ".ctor");
             return null;
         }
         catch (Exception error) when (error is MissingMemberException or TypeLoadException)
@@ -54,7 +65,7 @@ internal static class DataSourceCopy
     private static extern ref string? PasswordOf(NpgsqlDataSource source);
 
     [UnsafeAccessor(UnsafeAccessorKind.Constructor)]
-    [return: UnsafeAccessorType("Npgsql.PoolingDataSource, Npgsql")]
+    [return: UnsafeAccessorType(Pool)]
     private static extern object NewPool(NpgsqlConnectionStringBuilder settings, [UnsafeAccessorType(Configuration)] object configuration);
 
     [UnsafeAccessor(UnsafeAccessorKind.Constructor)]

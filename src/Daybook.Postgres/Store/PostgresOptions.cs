@@ -91,7 +91,8 @@ public sealed record PostgresOptions
         ValidateWithoutConnection();
 
         var settings = Parse();
-        Require(!settings.Multiplexing, nameof(ConnectionString), "has Multiplexing=true, which hides commit warnings");
+        var isMultiplexed = settings.TryGetValue("Multiplexing", out var multiplexing) && multiplexing is true; // Npgsql 11 has no property
+        Require(!isMultiplexed, nameof(ConnectionString), "has Multiplexing=true, which hides commit warnings");
 
         // A data source shares its pool: the ledgers, the leases and the supervisor of read models each keep connections open.
         ConnectionStrings.Check(settings, nameof(PostgresOptions), minPoolSize: DataSource is null ? 4 : 10);
