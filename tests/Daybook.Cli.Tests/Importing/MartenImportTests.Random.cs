@@ -12,10 +12,15 @@ public sealed partial class MartenImportTests
     /// <summary>The mapping file can bring back each way in which an import has changed states.</summary>
     public enum ImportBug { None, OneClassPerAlias, KeepsTypeNames, JoinsRestarted, DropsTombstones, KeepsDeleted }
 
-    public static TheoryData<int> Seeds => Tier.Range(1, 150, [1, 2]);
+    public static TheoryData<int> Seeds =>
+        [.. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("DAYBOOK_SEEDS"), out var n) ? n : Tier.Size(2, 100))];
 
     [SkippableTheory(typeof(MissingToolException)), Integration, MemberData(nameof(Seeds))]
-    public async Task Random_store_gives_the_states_of_Marten(int seed) => Assert.Empty(await DifferencesAsync(seed, ImportBug.None));
+    public async Task Random_store_gives_the_states_of_Marten(int seed)
+    {
+        var differences = await DifferencesAsync(seed, ImportBug.None);
+        Assert.True(differences is [], string.Join(Environment.NewLine, differences));
+    }
 
     [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData(ImportBug.OneClassPerAlias)]
@@ -38,7 +43,8 @@ public sealed partial class MartenImportTests
         await using var marten = await StoreAsync(schema, settings.ApplyTo);
         var history = new ParcelHistory(marten, settings, random);
         var differences = new List<string>();
-        for (var run = 0; run < 3; run++)
+        DeleteBook();
+        for (var run = 0; run < 3 && differences is []; run++)
         {
             var changes = history.Changes;
             var disturbances = run == 0 ? 10 : random.Next(3);
@@ -49,9 +55,12 @@ public sealed partial class MartenImportTests
                     await history.DisturbAsync();
             }
             await MapParcelsAsync(schema, bug);
-            if (run == 0 || (history.Changes > changes && (await ImportAsync(schema)).Code != 0))
+            if (await ImportAsync(schema) is (not 0, var output, var error))
+            {
+                Assert.True(run > 0 && history.Changes > changes, $"{settings}, run {run}: {output}{error}");
                 DeleteBook();
-            await ImportsAsync(schema);
+                await ImportsAsync(schema);
+            }
             await using var book = await OpenParcelsAsync();
             foreach (var parcel in history.Parcels)
             {

@@ -52,7 +52,8 @@ public abstract class ParcelLog
         Log.AddRange(e.Labels.Select(label => $"{label.Key}={label.Value}"));
     }
 
-    public void Apply(ParcelHandedOver e) => Log.Add($"{string.Join(", ", e.Carriers)} {e.PickedUp:O}");
+    /// <summary>Newtonsoft.Json reads a time in the machine's zone, whereas the book keeps the stored offset.</summary>
+    public void Apply(ParcelHandedOver e) => Log.Add($"{string.Join(", ", e.Carriers)} {e.PickedUp?.UtcTicks}");
 
     public void Apply(Tombstone e) => Log.Add(e.Text);
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using JasperFx.Events;
 using JasperFx.MultiTenancy;
 using Marten;
+using Marten.Exceptions;
 
 namespace Daybook.Cli.Tests.Importing.Parcels;
 
@@ -47,7 +48,7 @@ internal sealed class ParcelHistory
             Changes++;
         object[] events = [.. Enumerable.Range(0, _random.Next(1, 4)).Select(_ => NewEvent())];
         await using var session = Open(parcel);
-        _ = (_live.Add(parcel), HasGuids, _random.Next(2) == 0) switch
+        _ = (!_live.Contains(parcel), HasGuids, _random.Next(2) == 0) switch
         {
             (true, true, true) => session.Events.StartStream<GuidParcel>(parcel.Guid, [Packed(), .. events]),
             (true, true, false) => session.Events.StartStream(parcel.Guid, [Packed(), .. events]),
@@ -56,7 +57,15 @@ internal sealed class ParcelHistory
             (false, true, _) => session.Events.Append(parcel.Guid, events),
             (false, false, _) => session.Events.Append(parcel.Key, events),
         };
-        await session.SaveChangesAsync();
+        try
+        {
+            await session.SaveChangesAsync();
+            _live.Add(parcel);
+        }
+        catch (InvalidStreamOperationException) when (_archived.ContainsKey(parcel))
+        {
+            // Depending on its settings, Marten sees the archived stream.
+        }
     }
 
     /// <summary>Archives, deletes or compacts a live stream, skips one of its events, or fails to start it again.</summary>
@@ -162,4 +171,6 @@ internal sealed class ParcelHistory
 internal readonly record struct ParcelId(string? Tenant, string Key)
 {
     public Guid Guid => Guid.Parse(Key);
+
+    public override string ToString() => $"'{Key}' of '{Tenant}'";
 }
