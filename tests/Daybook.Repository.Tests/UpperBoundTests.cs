@@ -13,6 +13,9 @@ public sealed class UpperBoundTests
         { "Microsoft.EntityFrameworkCore.", ["OutboxRetryTests"] },
         { "Marten", ["MartenImportTests", "MartenProjectionTests"] },
         { "MediatR", ["MediatRTests"] },
+        { "Confluent.Kafka", ["KafkaFaultTests", "ClientErrorTests"] },
+        { "DotPulsar", ["PulsarFaultTests", "ClientErrorTests"] },
+        { "NATS.Net", ["NatsErrorTests"] },
     };
 
     [Theory, MemberData(nameof(Libraries))]
