@@ -27,7 +27,7 @@ static Task RunFrontEndAsync(string[] args)
     host.UseOrleansClient(client => client.UseDaybookClustering(ZooKeeperOf(host)).Configure<ClusterOptions>(NameCluster));
     host.AddDaybookClient(book => book.AddHandlersFrom<Transfer>());
     var app = host.Build();
-    app.MapDaybook().AllowAnonymous(); // every command and aggregate of the bank, which has no users
+    app.MapDaybook(configure: options => options.ExposeAll()).AllowAnonymous(); // the bank has no users
     app.MapDaybookDashboard(configure: options => options.AllowLocalRequests = true); // all silos, on http://localhost:5000/dashboard
     app.MapGet("/accounts/{account}/{currency}", (string account, string currency, IGrainFactory grains) =>
         grains.GetGrain<IAccountGrain>(account).BalanceAsync(currency));

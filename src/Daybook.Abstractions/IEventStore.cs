@@ -61,7 +61,7 @@ public interface IEventStore
     /// <summary>Reads the events of all streams, then waits for new ones as they become durable.</summary>
     /// <remarks>
     /// It reads only as fast as it is enumerated, survives changes of owner, and retries while a store is unreachable. It ends when the
-    /// token is cancelled or the book closes (<see cref="ErrorCode.Closed"/>).
+    /// token is cancelled or the book closes (<see cref="ErrorCode.Closed"/>), and without an error when the book's host begins to stop.
     /// </remarks>
     /// <inheritdoc cref="ReadAllAsync"/>
     IAsyncEnumerable<BookEvent> SubscribeAsync(BookPosition? from = null, EventFilter? filter = null,
@@ -75,7 +75,7 @@ public interface IEventStore
     /// Requesting the next event acknowledges the previous one. Call <see cref="DeliveredEvent.Nack"/> for an event that you cannot handle.
     /// Delivery is at least once. Progress is saved every second and at the end, so events from the last second before a crash are
     /// redelivered. Other subscribers take over from a dead process after 10 s, and from a subscriber that is busy with one event after 5
-    /// minutes. That event is redelivered too.
+    /// minutes. That event is redelivered too. The subscription ends without an error when the book's host begins to stop.
     /// </remarks>
     /// <param name="name">1 to 100 letters, digits, <c>-</c> and <c>_</c>.</param>
     /// <param name="filter">

@@ -21,14 +21,15 @@ internal sealed class AggregateEndpoints(AggregateInfo aggregate, GatewayJson js
         {
             var handler = (Delegate)s_handler.MakeGenericMethod(aggregate.StateType).Invoke(new AggregateEndpoints(aggregate, json), null)!;
             var (pattern, policies) = ($"aggregates/{aggregate.Category}/{{**key}}", options.PoliciesOf(aggregate.StateType));
-            group.MapGet(pattern, handler).WithMetadata(policies)
+            group.MapGet(pattern, handler).WithMetadata([.. policies])
                 .Produces(StatusCodes.Status200OK, aggregate.StateType).Produces(StatusCodes.Status304NotModified)
                 .ProducesProblems(400, 404, 410, 412, 503).DescribesAsOf();
             // a generated client would expect the state as the body
-            group.MapMethods(pattern, [HttpMethods.Head], handler).WithMetadata(policies).ExcludeFromDescription();
+            group.MapMethods(pattern, [HttpMethods.Head], handler).WithMetadata([.. policies]).ExcludeFromDescription();
         }
         group.MapMethods("aggregates/{category}/{**key}", s_reading,
-            void (string category) => throw AggregateInfo.UnknownCategory(category, aggregates)).ExcludeFromDescription();
+            void (string category) => throw AggregateInfo.UnknownCategory(category, aggregates))
+            .WithMetadata(new NotFoundRoute()).ExcludeFromDescription();
     }
 
     /// <summary>The address of an aggregate, relative to the gateway.</summary>

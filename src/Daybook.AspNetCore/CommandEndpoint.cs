@@ -17,6 +17,8 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
     /// <summary>A request hash that matches no fingerprint.</summary>
     private const ulong OnlyByReceipt = ulong.MaxValue;
 
+    private bool _validates;
+
     public CommandEndpoint(Func<TBody, CommandId, HttpCommandContext, TCommand> commandOf, GatewayJson json)
         : this(new PureFactory<TBody, TCommand>(commandOf), json)
     {
@@ -44,7 +46,10 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         var services = ((IEndpointRouteBuilder)group).ServiceProvider;
         DescribedBodies.Add(GatewayJson.OfApplication(services), typeof(TBody), json.Strict);
         SchemaNames.KeepDistinct(services);
-        return group.MapPost(pattern, SendAsync)
+        _validates = HasBody && BodyAnnotations.AreOn(services);
+        var route = group.MapPost(pattern, SendAsync);
+        GatewayCheck.Add(group, route);
+        return route
             .WithMetadata(Descriptions.OfCommand<TBody>())
             .WithMetadata(new CommandRoute(typeof(TBody)))
             .ProducesOutcome(typeof(TCommand), Created is null ? StatusCodes.Status200OK : StatusCodes.Status201Created)
@@ -66,6 +71,8 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
             var read = (TBody)(HasBody ? json.Parse(body, typeof(TBody)) : new NoBody());
             identity = context.GetEndpoint()?.Metadata.GetMetadata<RequestIdentity>()?.Of(read, request);
             identified = factory.Identify(read, request, options);
+            if (_validates)
+                BodyAnnotations.Check(context, read, json.Strict, isCommand: !IsRebuilt);
             var id = await factory.IdAsync(read, request, retries).ConfigureAwait(false);
             sent = await factory.CreateAsync(read, id, request, identified).ConfigureAwait(false);
         }
@@ -92,6 +99,9 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
             Address = Receipts.TryAddress(Created, context.Request, sent.Command),
             Privacy = identity is null ? Receipts.PrivacyOf(typeof(TBody), sent.Command.GetType()) : RequestPrivacy.None,
         };
+        if (sent.Command.GetType() is var type && type != typeof(TCommand)
+            && !await GatewayPolicies.AuthorizeAsync(context, [type]).ConfigureAwait(false))
+            return TypedResults.Empty;
         try
         {
             var outcome = await PassAsync(book, sent, sent.Options with { Receipt = receipt, IsRebuilt = IsRebuilt }, cancellationToken)

@@ -24,10 +24,11 @@ public static class CommandHeaders
     /// <summary>Gets the command id from the <c>Idempotency-Key</c> header.</summary>
     /// <remarks>
     /// <para>A GUID is used unchanged. Any other text, of up to 200 characters, is scoped to the authenticated user and the tenant. The
-    /// tenant comes from <see cref="DaybookHttpOptions.TenantOf"/> in a gateway, and from the <see cref="DaybookHttpOptions.TenantHeader"/>
-    /// header elsewhere.</para>
-    /// <para>Call it in the method that sends the command. Then a retry is also recognized if a release up to 0.1.0 recorded the command,
-    /// under an id that ignored the tenant. If the command contains its id, use <see cref="IdOfAsync"/>.</para>
+    /// tenant comes from <see cref="DaybookHttpOptions.TenantOf"/> if a gateway sets that, and otherwise from the
+    /// <see cref="DaybookHttpOptions.TenantHeader"/> header.</para>
+    /// <para>Call it in the method that sends the command. Then another user who sends the same GUID gets
+    /// <see cref="ErrorCode.CommandIdReused"/>, and a retry is also recognized if a release up to 0.1.0 recorded the command under an id
+    /// that ignored the tenant. If the command contains its id, use <see cref="IdOfAsync"/>.</para>
     /// </remarks>
     /// <exception cref="HttpProblemException">400: the header is missing, empty or too long, or there are several.</exception>
     public static CommandId IdOf(HttpRequest request)

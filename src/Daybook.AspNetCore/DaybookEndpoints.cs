@@ -16,8 +16,8 @@ public static partial class DaybookEndpoints
     /// <remarks>
     /// <para>It works in every host that has an <see cref="IDaybook"/>, even if other processes own the partitions.</para>
     /// <para>Choose what is exposed with <see cref="DaybookHttpOptions.Expose"/>, and restrict access with <c>RequireAuthorization</c>.
-    /// Without either, anyone who can reach the server can send every command, and a warning is logged outside Development. Bodies use the
-    /// application's JSON options (<c>ConfigureHttpJsonOptions</c>).</para>
+    /// Outside the Development environment, the application does not start until you have chosen what is exposed, and each endpoint of
+    /// the group has a policy or <c>AllowAnonymous</c>. Bodies use the application's JSON options (<c>ConfigureHttpJsonOptions</c>).</para>
     /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="prefix">The path before all endpoints. Default <c>/daybook</c>.</param>
@@ -35,15 +35,14 @@ public static partial class DaybookEndpoints
         Action<DaybookHttpOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        var options = new DaybookHttpOptions { Reserved = ContextCommands.Of(endpoints.ServiceProvider) };
+        var options = new DaybookHttpOptions { Prefix = prefix, Reserved = ContextCommands.Of(endpoints.ServiceProvider) };
         configure?.Invoke(options);
         var catalog = endpoints.ServiceProvider.GetKeyedService<BookCatalog>(options.Book)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
             $"{nameof(MapDaybook)} needs a book in the host{(options.Book is null ? "" : $" with the key '{options.Book}'")}; " +
             $"call builder.{nameof(DaybookHostingExtensions.AddDaybook)}(…) before the application is built.");
         options.Check(catalog.Commands.Concat(catalog.Aggregates.Select(aggregate => aggregate.StateType)).ToHashSet());
-        OpenGatewayWarning.Register(endpoints.ServiceProvider, prefix, options);
-        IdleSettingWarning.Register(endpoints.ServiceProvider, options, [.. catalog.Commands]);
+        options.Catalog = catalog;
         SchemaNames.KeepDistinct(endpoints.ServiceProvider);
 
         var json = new GatewayJson(endpoints.ServiceProvider, catalog);
@@ -52,6 +51,7 @@ public static partial class DaybookEndpoints
         ((IEndpointConventionBuilder)group).Finally(endpoint => EndpointSettings.Apply(endpoint, options));
         if (options.SeparatesTenants)
             RequestTenant.Attach(group, options);
+        GatewayCheck.Add(endpoints, group);
         new CommandEndpoints(group, catalog.WithCommands(options.ServesCommand), options, json).Map();
         PluginCommands.Map(group, catalog, options);
         AggregateEndpoints.Map(group, [.. catalog.Aggregates.Where(aggregate => options.ServesAggregate(aggregate.StateType))], options,
@@ -153,7 +153,7 @@ public static partial class DaybookEndpoints
     public static RouteHandlerBuilder MapReadTogether(this RouteGroupBuilder group, string pattern = "/aggregates")
     {
         ArgumentNullException.ThrowIfNull(group);
-        return group.MapGet(pattern, new ReadTogetherEndpoint().ReadAsync)
+        return group.MapGet(pattern, new ReadTogetherEndpoint().ReadAsync).WithMetadata(new TogetherRoute())
             .Produces<AggregateState[]>().ProducesProblems(400, 404, 410, 503).DescribesAsOf();
     }
 
@@ -161,14 +161,19 @@ public static partial class DaybookEndpoints
     /// Maps an endpoint that streams existing and new events as server-sent events. A client that reconnects with its last event id
     /// continues without gaps or duplicates. Heartbeats keep an idle connection open (<see cref="DaybookHttpOptions.EventHeartbeat"/>).
     /// </summary>
+    /// <remarks>
+    /// The caller must satisfy the <see cref="DaybookHttpOptions.Authorize"/> policy of the filter's category. If the filter has no
+    /// category, the policies of all aggregates apply.
+    /// </remarks>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The route pattern.</param>
-    /// <param name="filter">The events to expose; null for all.</param>
+    /// <param name="filter">The events to expose. Null selects all, and is allowed only if all aggregates are exposed.</param>
     /// <returns>The endpoint, for conventions such as <c>RequireAuthorization</c>.</returns>
     public static RouteHandlerBuilder MapEvents(this RouteGroupBuilder group, string pattern = "/events", EventFilter? filter = null)
     {
         ArgumentNullException.ThrowIfNull(group);
-        return group.MapGet(pattern, new EventEndpoint(filter).ReadAsync)
-            .Produces<StreamedEvent>(StatusCodes.Status200OK, "text/event-stream").ProducesProblems(400, 410, 503);
+        var route = group.MapGet(pattern, new EventEndpoint(filter).ReadAsync).WithMetadata(new EventRoute(filter));
+        GatewayCheck.Add(group, route);
+        return route.Produces<StreamedEvent>(StatusCodes.Status200OK, "text/event-stream").ProducesProblems(400, 410, 503);
     }
 }

@@ -8,17 +8,23 @@ namespace Daybook.AspNetCore;
 /// </summary>
 public sealed class DaybookHttpOptions
 {
+    private static readonly Func<HttpContext, string?> s_noTenant = static _ => null;
+
     private readonly HashSet<Type> _exposed = [];
     private readonly HashSet<Type> _creating = [];
     private readonly List<(Type Type, AuthorizeAttribute Policy)> _policies = [];
     private readonly List<AuthorizeAttribute> _pluginPolicies = [];
     private bool _exposesAggregates;
     private bool _exposesPlugins;
+    private bool _exposesAll;
     private bool _isRestricted;
 
     internal static TimeSpan DefaultHeartbeat => TimeSpan.FromSeconds(15);
 
-    /// <summary>The name of the HTTP header that identifies a request's tenant, unless you set <see cref="TenantOf"/>.</summary>
+    /// <summary>
+    /// The name of the HTTP header that separates the idempotency keys of tenants, unless you set <see cref="TenantOf"/>. Its value is not
+    /// recorded.
+    /// </summary>
     public const string TenantHeader = "X-Tenant-Id";
 
     /// <summary>
@@ -39,11 +45,11 @@ public sealed class DaybookHttpOptions
     public TimeSpan EventHeartbeat { get; set; } = DefaultHeartbeat;
 
     /// <summary>
-    /// A function that returns a request's tenant, or null. It does not isolate data; <see cref="SeparateTenants"/> does. Default: the
-    /// header <see cref="TenantHeader"/>, which clients can forge, so prefer a claim of the authenticated user.
+    /// A function that returns a request's tenant, or null. Take it from a claim of the authenticated user. It does not isolate data;
+    /// <see cref="SeparateTenants"/> does. Default: no tenant.
     /// </summary>
     /// <remarks>The result becomes <see cref="CommandOptions.Tenant"/>.</remarks>
-    public Func<HttpContext, string?> TenantOf { get; set; } = static context => CommandHeaders.TextOf(context.Request, TenantHeader);
+    public Func<HttpContext, string?> TenantOf { get; set; } = s_noTenant;
 
     /// <summary>
     /// Whether to store the authenticated user's id with each command's events. The id is the name identifier claim, or else the <c>sub</c>
@@ -73,12 +79,23 @@ public sealed class DaybookHttpOptions
     }
 
     /// <summary>
-    /// Exposes a command type, or an aggregate by its state type. After any <c>Expose</c> call, only exposed types are served. Without one,
-    /// all registered types are served, except commands marked with <see cref="InternalCommandAttribute"/>.
+    /// Exposes a command type, or an aggregate by its state type. Only exposed types are served. Without any <c>Expose</c> call, the
+    /// gateway serves everything in the Development environment, and does not start in any other.
     /// </summary>
     public DaybookHttpOptions Expose<T>()
     {
         _exposed.Add(typeof(T));
+        return this;
+    }
+
+    /// <summary>
+    /// Exposes all aggregates and commands, including those of plugins. Commands that are marked with
+    /// <see cref="InternalCommandAttribute"/>, or that a <c>MapCommand</c> route builds from the user or the route, are left out.
+    /// </summary>
+    /// <remarks>Clients can then also send the commands of reactions and timers, and read personal data.</remarks>
+    public DaybookHttpOptions ExposeAll()
+    {
+        _exposesAll = true;
         return this;
     }
 
@@ -116,8 +133,10 @@ public sealed class DaybookHttpOptions
     /// Requires HTTP callers to satisfy an authorization policy before they send the command, or read the aggregate, of type <c>T</c>.
     /// </summary>
     /// <remarks>
-    /// The route group's policies also apply. If <c>MapDaybook</c> does not expose the command, the policy applies to its <c>MapCommand</c>
-    /// routes in the group.
+    /// <para>It covers the group's <c>MapCommand</c> routes for the command, and its <c>MapEvents</c> routes that can select the
+    /// aggregate's events. The group's policies also apply, and its <c>AllowAnonymous</c> does not override this one.</para>
+    /// <para>A route is exempt if you call <c>AllowAnonymous</c> on it. So is the route of an exposed command that names its own policy.
+    /// </para>
     /// </remarks>
     /// <param name="policy">The name of the policy.</param>
     public DaybookHttpOptions Authorize<T>(string policy)
@@ -131,7 +150,6 @@ public sealed class DaybookHttpOptions
     /// Lets HTTP clients send the commands of all loaded plugins. Other commands and aggregates are then served only if you select them
     /// with another <c>Expose</c> method.
     /// </summary>
-    /// <remarks>If you call no <c>Expose</c> method, plugin commands are already available.</remarks>
     /// <param name="policy">An additional authorization policy for these commands, or null.</param>
     public DaybookHttpOptions ExposePlugins(string? policy = null)
     {
@@ -141,7 +159,15 @@ public sealed class DaybookHttpOptions
         return this;
     }
 
+    /// <summary>The path of the gateway, as it was passed to <c>MapDaybook</c>.</summary>
+    internal string Prefix { get; init; } = "";
+
+    /// <summary>What the program has registered with the book.</summary>
+    internal BookCatalog Catalog { get; set; } = null!;
+
     internal bool HasBodyLimit { get; private set; }
+
+    internal bool HasTenantOf => TenantOf != s_noTenant;
 
     internal IEnumerable<Type> Authorized => _policies.Select(required => required.Type).Distinct();
 
@@ -159,7 +185,12 @@ public sealed class DaybookHttpOptions
     internal bool ServesPlugins => _exposesPlugins || ServesAll;
 
     /// <summary>What the endpoint of a command or an aggregate requires.</summary>
-    internal object[] PoliciesOf(Type type) => [.. _policies.Where(required => required.Type == type).Select(required => required.Policy)];
+    internal AuthorizeAttribute[] PoliciesOf(Type type) =>
+        [.. _policies.Where(required => required.Type == type).Select(required => required.Policy)];
+
+    /// <summary>Whether an item of an endpoint's metadata comes from <see cref="Authorize"/> or <see cref="ExposePlugins"/>.</summary>
+    internal bool HasPolicy(object item) =>
+        _policies.Select(required => required.Policy).Concat(_pluginPolicies).Any(policy => ReferenceEquals(policy, item));
 
     /// <summary>Whether accepted commands of a type have created an aggregate.</summary>
     internal bool IsCreating(Type command) => _creating.Contains(command);
@@ -173,8 +204,10 @@ public sealed class DaybookHttpOptions
     /// <summary>Whether the aggregates of a state are served.</summary>
     internal bool ServesAggregate(Type state) => _exposed.Contains(state) || _exposesAggregates || ServesAll;
 
-    /// <summary>Whether the application has left open what is served.</summary>
-    internal bool ServesAll => _exposed.Count == 0 && !_exposesAggregates && !_exposesPlugins && !_isRestricted;
+    /// <summary>Whether the application has said what is served. If not, the gateway starts only in Development.</summary>
+    internal bool HasChosen => _exposesAll || _exposed.Count > 0 || _exposesAggregates || _exposesPlugins || _isRestricted;
+
+    private bool ServesAll => _exposesAll || !HasChosen;
 
     private static bool IsInternal(Type command) => command.IsDefined(typeof(InternalCommandAttribute), inherit: true);
 

@@ -6,9 +6,6 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Marks an endpoint at which Daybook sends commands of one type.</summary>
-internal sealed record SentType(Type Command);
-
 /// <summary>Applies the settings of a route and its gateway to the application's own endpoints.</summary>
 internal sealed class EndpointSettings(RequestDelegate next)
 {
@@ -19,17 +16,10 @@ internal sealed class EndpointSettings(RequestDelegate next)
     {
         if (options.RecordUser)
             PassToCommands(endpoint);
-        if (endpoint.Metadata.OfType<SentType>().FirstOrDefault() is not { Command: var command })
-            return;
-        if (options.HasBodyLimit && !endpoint.Metadata.OfType<IRequestSizeLimitMetadata>().Any())
+        GatewayPolicies.Apply(endpoint, options);
+        if (options.HasBodyLimit && endpoint.Metadata.OfType<SentType>().Any()
+            && !endpoint.Metadata.OfType<IRequestSizeLimitMetadata>().Any())
             endpoint.Metadata.Add(new RequestSizeLimitAttribute(options.MaxBodyBytes));
-
-        // If the gateway serves the command too, its policy may be meant only for that route, where a client can name any user.
-        foreach (var policy in options.ServesCommand(command) ? [] : options.PoliciesOf(command))
-        {
-            if (!endpoint.Metadata.Contains(policy, ReferenceEqualityComparer.Instance))
-                endpoint.Metadata.Add(policy);
-        }
     }
 
     /// <summary>Gives the endpoint's projections and user to the commands that its code sends. Daybook's own routes pass them as options.

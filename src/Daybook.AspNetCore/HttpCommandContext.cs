@@ -32,10 +32,7 @@ public sealed class HttpCommandContext
         : throw new HttpProblemException(StatusCodes.Status401Unauthorized, "Unauthorized",
             "This request needs an authenticated user with an id or a name. Sign in and send it again.");
 
-    /// <summary>
-    /// The request's tenant, or null if it has none. Unless you set <see cref="DaybookHttpOptions.TenantOf"/>, it comes from an HTTP header
-    /// that any client can forge.
-    /// </summary>
+    /// <summary>The request's tenant from <see cref="DaybookHttpOptions.TenantOf"/>, or null if it has none.</summary>
     public string? Tenant { get; }
 
     internal HttpContext Http { get; }

@@ -14,6 +14,7 @@ namespace Daybook.AspNetCore;
 internal sealed class PluginCommands(IServiceProvider services, BookCatalog program, DaybookHttpOptions options)
 {
     private readonly HashSet<Type> _own = [.. program.Commands];
+    private readonly bool _validates = BodyAnnotations.AreOn(services);
 
     // What is known of a catalog ends with it, so that the types of a plugin can leave memory.
     private readonly ConditionalWeakTable<BookCatalog, Served> _served = [];
@@ -21,6 +22,7 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
     public static void Map(RouteGroupBuilder group, BookCatalog program, DaybookHttpOptions options) =>
         group.MapPost("commands/{name}", new PluginCommands(((IEndpointRouteBuilder)group).ServiceProvider, program, options).SendAsync)
             .WithMetadata([new RequestSizeLimitAttribute(options.MaxBodyBytes), .. options.PluginPolicies])
+            .WithMetadata(options.ServesPlugins ? [] : [new NotFoundRoute()])
             .ExcludeFromDescription();
 
     private async Task<IResult> SendAsync(string name, HttpContext context, CancellationToken cancellationToken)
@@ -32,7 +34,7 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
         if (!served.Catalog.CommandNames.ContainsKey(name) && !MayBeOfRemovedPlugin(gateway, context.Request))
             served.Catalog.Command(name);
         var given = CommandHeaders.OptionsOf(context.Request) with { Tenant = ServedBook.TenantOf(context) };
-        var key = RequestKey.Of(context.Request, given.Tenant);
+        var key = RequestKey.Of(context.Request, given.Tenant ?? ServedBook.KeyScopeOf(context));
         using var body = await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false);
         // Rejected only after the headers are checked, as an unknown name is, so that the response does not reveal it.
         if (!served.Catalog.CommandNames.ContainsKey(name) && gateway!.Catalog.HasCommandLike(name))
@@ -42,8 +44,8 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
         var isWithheld = false;
         try
         {
-            outcome = await gateway!.SendAsync(name, catalog => In(catalog).Read(name, body), key.Announce(), given, cancellationToken)
-                .ConfigureAwait(false);
+            outcome = await gateway!.SendAsync(
+                name, catalog => Read(In(catalog), name, body, context), key.Announce(), given, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (JsonBody.TooDeep(body, e) is { } problem)
         {
@@ -62,6 +64,15 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
         return new OutcomeResult(outcome) { Json = In(gateway!.Catalog).Json.Responses, ShowsKeys = true, IsWithheld = isWithheld };
     }
 
+    private (Type, object) Read(Served served, string name, BufferedBody body, HttpContext context)
+    {
+        var type = served.Catalog.Command(name);
+        var command = served.Json.Parse(body, type);
+        if (_validates)
+            BodyAnnotations.Check(context, command, served.Json.Strict, isCommand: true);
+        return (type, command);
+    }
+
     /// <summary>Whether a request may be the retry of a command whose handler is gone.</summary>
     private bool MayBeOfRemovedPlugin(CommandGateway? gateway, HttpRequest request) =>
         options.ServesPlugins && gateway is { CatalogMayChange: true } && request.Headers.ContainsKey(CommandHeaders.IdempotencyKey);
@@ -77,12 +88,6 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
         {
             Privacy = Catalog.CommandNames.TryGetValue(name, out var type) ? Receipts.PrivacyOf(type) : RequestPrivacy.Marked,
         };
-
-        public (Type, object) Read(string name, BufferedBody body)
-        {
-            var type = Catalog.Command(name);
-            return (type, Json.Parse(body, type));
-        }
 
         public IEnumerable<Func<CommandId, ValueTask<CreatedCommand<object>>>> LenientReadings(
             string name, BufferedBody body, CommandOptions given)

@@ -3,6 +3,7 @@ using Daybook.Terminals;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -34,15 +35,22 @@ internal static partial class ProblemFilter
         {
             if (e is DaybookException { IsTransient: false } error
                 && ProblemResult.StatusOf(error) >= StatusCodes.Status500InternalServerError)
-                LogFailed(LoggerOf(services), e, invocation.HttpContext.Request.Path);
+                LogFailed(LoggerOf(services), e, RouteOf(invocation.HttpContext));
             return problem;
         }
         catch (Exception e) when (IsUnansweredOutage(e, invocation.HttpContext))
         {
-            LogOutage(LoggerOf(services), e, invocation.HttpContext.Request.Path);
+            LogOutage(LoggerOf(services), e, RouteOf(invocation.HttpContext));
             return ProblemResult.OfOutage(e, showsCause: services.GetRequiredService<IHostEnvironment>().IsDevelopment());
         }
+        catch (Exception e) when (MaskedErrors.MaskOf(e) is not null && services.GetService<IExceptionHandler>() is null)
+        {
+            throw MaskedErrors.Of(e); // the web server logs it
+        }
     }
+
+    /// <summary>The values in a path may be personal, so the log gets its pattern.</summary>
+    private static string RouteOf(HttpContext context) => (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText ?? "";
 
     /// <summary>Whether a service that a preparation or behavior calls is down or late, the client still waits, and the application has no
     /// handler for its own exceptions.</summary>

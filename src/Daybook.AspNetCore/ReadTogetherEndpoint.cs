@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.Extensions.DependencyInjection;
@@ -26,8 +24,7 @@ internal sealed class ReadTogetherEndpoint
         if (id.Length == 0)
             throw BadId("Specify the aggregates in the query string, as in '?id=account/alice&id=account/bob'.");
         var named = Array.ConvertAll(id, served.Find);
-        var policies = named.Select(each => each.State).Distinct().SelectMany(served.Options.PoliciesOf).Cast<IAuthorizeData>();
-        if (!await AuthorizeAsync(context, [.. policies]).ConfigureAwait(false))
+        if (!await GatewayPolicies.AuthorizeAsync(context, named.Select(each => each.State).Distinct()).ConfigureAwait(false))
             return TypedResults.Empty;
 
         (Type, object)[] keys = [.. named.SelectMany(each => each.Spellings.Select(key => (each.State, key)))];
@@ -43,31 +40,6 @@ internal sealed class ReadTogetherEndpoint
         }
         context.Response.Headers.CacheControl = "private, no-cache";
         return TypedResults.Json(states, served.Json.Responses);
-    }
-
-    /// <summary>Does what the authorization middleware does, for policies that depend on the query.</summary>
-    /// <returns>False if the request was challenged or forbidden.</returns>
-    private static async Task<bool> AuthorizeAsync(HttpContext context, IAuthorizeData[] required)
-    {
-        if (required is [] || context.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null)
-            return true;
-        var services = context.RequestServices;
-        var (provider, evaluator) = (services.GetRequiredService<IAuthorizationPolicyProvider>(),
-            services.GetRequiredService<IPolicyEvaluator>());
-        foreach (var each in required) // one by one, so that a policy sees only the identities of its own schemes
-        {
-            var policy = (await AuthorizationPolicy.CombineAsync(provider, [each]).ConfigureAwait(false))!;
-            var user = context.User;
-            var authenticated = await evaluator.AuthenticateAsync(policy, context).ConfigureAwait(false);
-            var result = await evaluator.AuthorizeAsync(policy, authenticated, context, context).ConfigureAwait(false);
-            var isAllowed = false;
-            await services.GetRequiredService<IAuthorizationMiddlewareResultHandler>()
-                .HandleAsync(_ => { isAllowed = true; return Task.CompletedTask; }, context, policy, result).ConfigureAwait(false);
-            if (!isAllowed)
-                return false;
-            context.User = user;
-        }
-        return true;
     }
 
     private static HttpProblemException BadId(string detail) => new(StatusCodes.Status400BadRequest, "Bad query", detail, "id");

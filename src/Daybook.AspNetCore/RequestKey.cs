@@ -17,6 +17,7 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
     /// <summary>The ids under which the command may be recorded.</summary>
     public CommandId[] Ids => Former is { } former ? [Id, former] : [Id];
 
+    /// <summary>Reads the key. Until the calling async method returns, a command that is sent with it belongs to the user.</summary>
     /// <exception cref="HttpProblemException">400: the header is missing, empty or too long, or there are several.</exception>
     public static RequestKey Of(HttpRequest request, string? tenant)
     {
@@ -29,8 +30,7 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
         if (key.Length is 0 or > MaxLength)
             throw CommandHeaders.Malformed(Header, $"a single value of 1 to {MaxLength} characters", values.ToString());
         if (Guid.TryParse(key, out var id))
-            return id != Guid.Empty ? new(new CommandId(id), null) { IsGuid = true }
-                : throw CommandHeaders.Malformed(Header, "a non-empty GUID", key);
+            return id != Guid.Empty ? OfGuid(new CommandId(id), request) : throw CommandHeaders.Malformed(Header, "a non-empty GUID", key);
         var sender = SenderOf(request.HttpContext.User);
         var isScoped = ServedBook.OptionsOf(request.HttpContext) is { SeparatesTenants: true }; // the book separates the ids then
         return isScoped || string.IsNullOrEmpty(tenant) ? new(CommandId.From(sender, key), null) : new(
@@ -49,6 +49,14 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
     /// <summary>What identifies a user; null if nothing does.</summary>
     public static string? IdOf(ClaimsPrincipal user) =>
         (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Identity?.Name;
+
+    /// <summary>Unlike a text key, it cannot be scoped to the user, because the client may look the command up by it.</summary>
+    private static RequestKey OfGuid(CommandId id, HttpRequest request)
+    {
+        if (IdOf(request.HttpContext.User) is { } user)
+            CommandGateway.SetSender(id, user);
+        return new(id, null) { IsGuid = true };
+    }
 
     private static string SenderOf(ClaimsPrincipal user) => IdOf(user) is { } name ? $"http/{name}" : "http";
 }

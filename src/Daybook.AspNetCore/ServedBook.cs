@@ -30,8 +30,8 @@ internal static class ServedBook
     /// <summary>On whose behalf a command is sent; null for nobody's.</summary>
     public static string? TenantOf(HttpContext context) => TenantBookOf(context)?.Tenant ?? OptionsOf(context)?.TenantOf(context);
 
-    /// <summary>The tenant that an idempotency key belongs to. Outside of a gateway it is taken from the default header.</summary>
-    public static string? KeyScopeOf(HttpContext context) => OptionsOf(context) is not null
+    /// <summary>The tenant that an idempotency key belongs to. Unless a gateway says otherwise, it is that in the header.</summary>
+    public static string? KeyScopeOf(HttpContext context) => OptionsOf(context) is { HasTenantOf: true }
         ? TenantOf(context)
         : CommandHeaders.TextOf(context.Request, DaybookHttpOptions.TenantHeader);
 

@@ -11,12 +11,14 @@ namespace Daybook.Hosting;
 internal sealed class HostedBook : IHostedLifecycleService
 {
     private readonly BookHost _book;
+    private readonly StartCheck _check;
     private volatile bool _hasLifecycle;
 
     /// <summary>A host creates all its hosted services before it calls the first.</summary>
     public HostedBook(BookHost book, IServiceProvider services, bool isClient)
     {
         _book = book;
+        _check = services.GetRequiredService<StartCheck>();
         book.ServicesResolved = () => CloseBefore(services);
         if (!(BuildTool.IsRunning && isClient)) // a client has no substitute in memory
             book.AllowEarlyStart();
@@ -27,21 +29,22 @@ internal sealed class HostedBook : IHostedLifecycleService
     {
         DurationWarning.AddTo(services);
         services.TryAddTransient<Closer>();
+        services.TryAddSingleton<StartCheck>();
         services.AddSingleton<IHostedService>(provider => new HostedBook(find(provider), provider, isClient));
     }
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         _hasLifecycle = true;
-        return Task.CompletedTask;
+        return _check.Before?.Invoke() ?? Task.CompletedTask;
     }
 
     public Task StartAsync(CancellationToken cancellationToken) =>
         BuildTool.IsRunning ? Task.CompletedTask : _book.StartAsync(cancellationToken);
 
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartedAsync(CancellationToken cancellationToken) => _check.After?.Invoke() ?? Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken) => _book.EndSubscriptionsAsync();
 
     /// <summary>Code that knows only <see cref="IHostedService"/> never calls <see cref="StoppedAsync"/>.</summary>
     public Task StopAsync(CancellationToken cancellationToken)

@@ -72,7 +72,7 @@ public sealed class GatewayTests : IDisposable
         builder.Logging.ClearProviders();
         builder.AddDaybook(book => book.UseMemory().AddHandlers(typeof(Evictions)).AddPlugins(_folder.Root));
         var app = builder.Build();
-        app.MapDaybook(configure: configure);
+        app.MapDaybook(configure: configure ?? (options => options.ExposeAll())).AllowAnonymous();
         await app.StartAsync();
         return app;
     }

@@ -97,7 +97,7 @@ internal static class TransferServer
 
     private static void MapBook(WebApplication app, string system)
     {
-        var gateway = app.MapDaybook(configure: options => options.Expose<Transfer>());
+        var gateway = app.MapDaybook(configure: options => options.Expose<Transfer>()).AllowAnonymous();
         if (system == HttpSystem.Waited)
             gateway.WaitForProjections("totals");
         if (!HttpSystem.HasLists(system))

@@ -61,6 +61,10 @@ public sealed record CommandOptions
     /// content. Its low 40 bits are recorded as they are, so it can also be an earlier fingerprint of the command. 0 for none.</summary>
     internal ulong RequestHash { get; init; }
 
+    /// <summary>A hash of the user who chose the command's id. It becomes part of the fingerprint, so that the same command from
+    /// another user is not taken for a retry. 0 for none.</summary>
+    internal ulong Sender { get; init; }
+
     /// <summary>The HTTP request that the command was created from; null for none.</summary>
     internal RequestReceipt? Receipt { get; init; }
 

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Diagnostics;
 
-/// <summary>Drops a message that the application's logger cannot write, for example on a full disk, so that the work goes on.</summary>
+/// <summary>Drops a message that the application's logger cannot write, for example on a full disk, so that the work goes on. It also
+/// masks the personal data in exceptions.</summary>
 internal sealed class SafeLogger(ILogger inner) : ILogger
 {
     public static ILogger Of(ILogger? logger) =>
@@ -39,7 +40,7 @@ internal sealed class SafeLogger(ILogger inner) : ILogger
     {
         try
         {
-            inner.Log(logLevel, eventId, state, exception, formatter);
+            inner.Log(logLevel, eventId, state, exception is null ? null : MaskedErrors.Of(exception), formatter);
         }
         catch (Exception)
         {

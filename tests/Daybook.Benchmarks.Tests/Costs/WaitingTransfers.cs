@@ -42,7 +42,7 @@ internal sealed class WaitingTransfers : Workload
 
     protected override void Map(WebApplication app)
     {
-        app.MapDaybook(configure: options => options.Expose<Transfer>()).WaitForProjections("totals");
+        app.MapDaybook(configure: options => options.Expose<Transfer>()).AllowAnonymous().WaitForProjections("totals");
         _services = app.Services;
         _endpoint = ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()
             .Single(endpoint => endpoint.RoutePattern.RawText == Route);

@@ -55,22 +55,6 @@ public sealed class IdleSettingTests
         Assert.Equal(403, (await PostAsync(shop, "order")).Status);
         Assert.Equal(200, (await PostAsync(shop, "order", "ada")).Status);
         Assert.Equal(413, (await PostAsync(shop, "order", "ada", new string('a', 60))).Status);
-        Assert.Empty(Warnings("no effect"));
-    }
-
-    [Fact]
-    public async Task Gateway_options_without_effect_are_logged()
-    {
-        await using var shop = await StartAsync(app =>
-        {
-            app.MapDaybook("/a", options => options.ExposeNothing().Creates<Order>().Authorize<Take>(Users.Staff));
-            app.MapDaybook("/b", options => options.Authorize<Stock>(Users.Staff)).AllowAnonymous();
-            app.MapDaybook("/c", options => options.Authorize<Order>(Users.Staff)).MapCommand<Order, Order>("own", (body, _) => body);
-            app.MapDaybook("/d", options => options.Authorize<Move>(Users.Staff).Authorize<Stock>(Users.Staff).Creates<Order>());
-        });
-
-        Assert.All(["Creates for Order", "Authorize for Take", "overrides it", "/c/own"], text => Assert.Single(Warnings(text)));
-        Assert.Equal(4, Warnings("no effect").Count);
     }
 
     [Theory]

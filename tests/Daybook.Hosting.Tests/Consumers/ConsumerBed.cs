@@ -120,7 +120,7 @@ internal sealed class ConsumerBed(Subject subject, Action<DaybookBuilder>? confi
                 context.Response.Body = new WitnessedBody(Witness);
             return next(context);
         });
-        app.MapDaybook().MapEvents("/events");
+        app.MapDaybook(configure: options => options.ExposeAll()).AllowAnonymous().MapEvents("/events");
         return app;
     }
 

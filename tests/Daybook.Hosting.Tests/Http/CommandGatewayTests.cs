@@ -181,10 +181,10 @@ public sealed class CommandGatewayTests : IAsyncLifetime
         Assert.Equal(200, (await _gateway.SendAsync(typeof(Put).FullName!, """{"jar":"a","amount":1}""")).Status);
 
     [Fact]
-    public async Task Headers_become_metadata_of_the_events()
+    public async Task Headers_become_metadata_of_the_events_except_the_tenant()
     {
         await _gateway.PutAsync("a", 1, null, ("X-Correlation-Id", "c"), ("X-Causation-Id", "d"), ("X-Tenant-Id", "t"));
         await foreach (var recorded in _gateway.Book.Streams.ReadAsync(new StreamId("jar/a")))
-            Assert.Equal(("c", "d", "t"), (recorded.Metadata.CorrelationId, recorded.Metadata.CausationId, recorded.Metadata.Tenant));
+            Assert.Equal(("c", "d", null), (recorded.Metadata.CorrelationId, recorded.Metadata.CausationId, recorded.Metadata.Tenant));
     }
 }

@@ -1,5 +1,4 @@
 using Daybook.AspNetCore;
-using Microsoft.AspNetCore.Builder;
 
 namespace Daybook.Hosting.Tests.Http;
 
@@ -7,9 +6,8 @@ namespace Daybook.Hosting.Tests.Http;
 public sealed class ExposureTests(SharedGateway shared) : IClassFixture<SharedGateway>
 {
     [Fact]
-    public async Task Gateway_that_serves_everything_warns_and_leaves_out_internal_commands()
+    public async Task Gateway_that_serves_everything_leaves_out_internal_commands()
     {
-        Assert.Single(shared.Gateway.Log.Lines, IsWarning);
         foreach (var name in new[] { nameof(Expire), typeof(Expire).FullName! })
             Assert.Equal(404, (await shared.Gateway.SendAsync(name, """{"parcel":"a"}""")).Status);
     }
@@ -27,22 +25,9 @@ public sealed class ExposureTests(SharedGateway shared) : IClassFixture<SharedGa
             options => options.ExposeNothing(), all => all.MapCommand<Put, Put>("/puts", (put, _) => put));
         Assert.Equal(200, (await gateway.Client.PostAsync("/daybook/puts", """{"jar":"a","amount":1}""")).Status);
         Assert.Equal((404, 404), ((await gateway.PutAsync("a", 1)).Status, (await gateway.ReadAsync("jar/a")).Status));
-        Assert.DoesNotContain(gateway.Log.Lines, IsWarning);
-    }
-
-    [Theory]
-    [InlineData("Development", false)]
-    [InlineData("Production", true)]
-    public async Task There_is_no_warning_in_development_or_with_authorization(string environment, bool isProtected)
-    {
-        await using var gateway = await Gateway.StartAsync(
-            conventions: isProtected ? all => all.RequireAuthorization() : null, environment: environment);
-        Assert.DoesNotContain(gateway.Log.Lines, IsWarning);
     }
 
     [Fact]
     public void Internal_command_cannot_be_exposed() => Assert.Contains("[InternalCommand]", Assert.Throws<DaybookException>(
         () => new DaybookHttpOptions().Expose<Expire>().Check(new HashSet<Type> { typeof(Expire) })).Message, StringComparison.Ordinal);
-
-    private static bool IsWarning(string line) => line.StartsWith("Warning: MapDaybook exposes every command", StringComparison.Ordinal);
 }

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using System.Text.Encodings.Web;
 using Daybook.AspNetCore;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
@@ -45,7 +46,8 @@ public static class GatewayHandlers
     public static Decision Handle(Break command, Jar? jar) => throw new InvalidOperationException("secret");
 }
 
-/// <summary>An application with a book in memory and its gateway, on a port of its own.</summary>
+/// <summary>An application with a book in memory and its gateway, on a port of its own. It serves everything to everyone, unless a test
+/// restricts it.</summary>
 internal sealed class Gateway : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -62,12 +64,18 @@ internal sealed class Gateway : IAsyncDisposable
             more?.Invoke(book);
         });
         builder.Services.AddAuthentication(NamedUser.Scheme).AddScheme<AuthenticationSchemeOptions, NamedUser>(NamedUser.Scheme, null);
-        builder.Services.AddAuthorizationBuilder().AddPolicy("keepers", policy => policy.RequireRole("keeper"));
+        builder.Services.AddAuthorizationBuilder().AddPolicy("keepers", policy => policy.RequireRole("keeper"))
+            .SetFallbackPolicy(new AuthorizationPolicyBuilder().RequireAssertion(_ => true).Build());
         replace?.Invoke(builder.Services);
         _app = builder.Build();
         _app.UseAuthentication();
         _app.UseAuthorization();
-        var all = _app.MapDaybook(configure: configure);
+        var all = _app.MapDaybook(configure: options =>
+        {
+            configure?.Invoke(options);
+            if (!options.HasChosen)
+                options.ExposeAll();
+        });
         conventions?.Invoke(all);
         outside?.Invoke(_app);
     }

@@ -44,7 +44,8 @@ public sealed class LockerGateway : IAsyncLifetime
     internal Gateway Gateway { get; private set; } = null!;
 
     public async Task InitializeAsync() => Gateway = await Gateway.StartAsync(
-        conventions: all =>
+        options => options.TenantOf = context => context.Request.Headers[DaybookHttpOptions.TenantHeader],
+        all =>
         {
             var locker = all.MapGroup("/lockers/{name}");
             locker.MapCommand<Labeling, Rent>("", (body, _, request) => new Rent(KeyOf(request), $"internal/{body.Label}"), _ => "/rented");

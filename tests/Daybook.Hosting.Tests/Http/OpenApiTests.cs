@@ -86,7 +86,7 @@ public sealed class OpenApiTests
         builder.Services.AddOpenApi();
         await using var app = builder.Build();
         app.MapOpenApi();
-        app.MapDaybook(configure: options => options.Creates<Put>());
+        app.MapDaybook(configure: options => options.ExposeAll().Creates<Put>()).AllowAnonymous();
         await app.StartAsync();
         using var client = new ApiClient(new Uri(app.Urls.Single()));
         return (await client.GetAsync("/openapi/v1.json")).Body;

@@ -25,7 +25,7 @@ public sealed class OpeningBookTests
             return new MemoryCoordinator();
         }));
         await using var app = builder.Build();
-        app.MapDaybook();
+        app.MapDaybook(configure: options => options.ExposeAll()).AllowAnonymous();
         await PatientlyAsync(app.StartAsync(), time);
 
         using var client = new ApiClient(new Uri(app.Urls.Single()));

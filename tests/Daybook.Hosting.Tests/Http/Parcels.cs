@@ -85,7 +85,7 @@ public sealed class SharedGateway : IAsyncLifetime
     internal int? Refusal { get; set; }
 
     public async Task InitializeAsync() => Gateway = await Gateway.StartAsync(
-        options => options.Creates<Ship>(),
+        options => options.Creates<Ship>().TenantOf = context => context.Request.Headers[DaybookHttpOptions.TenantHeader],
         all =>
         {
             all.MapCommand<Put, Put>("/offers",

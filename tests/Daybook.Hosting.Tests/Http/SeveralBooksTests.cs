@@ -25,8 +25,8 @@ public sealed class SeveralBooksTests
         builder.AddDaybook(book => book.UseMemory().AddHandlers(typeof(JarHandlers)).AddProjection<Jars, JarRow>());
         builder.AddDaybook("cellar", book => book.UseEmbedded(folder.Path).AddHandlers(typeof(JarHandlers)).AddProjection<Jars, JarRow>());
         await using var app = builder.Build();
-        app.MapDaybook();
-        var cellar = app.MapDaybook("/cellar", options => options.Book = "cellar");
+        app.MapDaybook(configure: options => options.ExposeAll()).AllowAnonymous();
+        var cellar = app.MapDaybook("/cellar", options => options.ExposeAll().Book = "cellar").AllowAnonymous();
         cellar.MapCommand<Put, Put>("/puts", (put, _) => put);
         cellar.MapEvents();
         app.MapGet("/rows/{jar}",

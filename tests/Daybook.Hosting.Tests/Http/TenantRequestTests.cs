@@ -110,7 +110,7 @@ public sealed class TenantRequestTests
         var gateway = await Gateway.StartAsync(options => options.SeparateTenants(context => context.User.FindFirst("sub")?.Value), map,
             services => AddServices(services, isWrapped), book: book => book.AddProjection<Labels, Label>(), outside: app =>
             {
-                app.MapDaybook("/plain");
+                app.MapDaybook("/plain", options => options.ExposeAll());
                 app.MapGet("/outside", (IReadModel<Label> labels) => labels.Query().CountAsync());
             });
         foreach (var (jar, user) in new[] { ("a", s_north), ("n", s_north), ("a", s_south), ("s", s_south) })

@@ -1,5 +1,6 @@
 using Daybook.Projections;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Infrastructure;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Daybook.Hosting.Tests.Http;
@@ -32,12 +33,12 @@ public sealed class PantryController(Pantry pantry) : ControllerBase
     public IAsyncEnumerable<string> Get() => pantry.Documents();
 }
 
-/// <summary>Admits the users who see exactly two jars.</summary>
+/// <summary>Where a login is required, admits the users who see exactly two jars.</summary>
 internal sealed class HasTwoJars(IReadModel<Label> labels) : IAuthorizationHandler
 {
     public async Task HandleAsync(AuthorizationHandlerContext context)
     {
-        if (await labels.Query().CountAsync() != 2)
+        if (context.Requirements.OfType<DenyAnonymousAuthorizationRequirement>().Any() && await labels.Query().CountAsync() != 2)
             context.Fail();
     }
 }

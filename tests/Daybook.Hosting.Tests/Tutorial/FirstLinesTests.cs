@@ -49,7 +49,8 @@ public sealed class FirstLinesTests : IDisposable
             """app.MapDaybook().MapEvents("/payments", new EventFilter { Category = "account", Types = ["moved.v1"] });""",
             StringComparison.Ordinal) + s_types, PackagesFor("an ASP.NET Core application"));
         var address = string.Create(CultureInfo.InvariantCulture, $"localhost:{_ports.Take()}");
-        await using var server = ServerProcess.Start("dotnet", [.. program.CommandLine, "--urls", $"http://{address}"], _folder.Path);
+        await using var server = ServerProcess.Start(
+            "dotnet", [.. program.CommandLine, "--urls", $"http://{address}", "--environment", "Development"], _folder.Path);
         await server.ReadLineAsync("      Application started");
         var page = s_hosting.Replace("localhost:5000", address, StringComparison.Ordinal);
         var requests = PageBlock.Of(page).Where(block => block.Text.StartsWith("curl ", StringComparison.Ordinal)).ToList();

@@ -70,7 +70,8 @@ public sealed class TutorialTests : IAsyncLifetime
     {
         var project = arguments[0];
         await RunAsync($"dotnet build {project} {string.Join(' ', PackageFolder.OneNode)}");
-        _running.Push(ServerProcess.Start("dotnet", [_folder[$"{project}/bin/Debug/net10.0/{project}.dll"], .. arguments[1..]],
+        string[] profile = File.Exists(_folder[$"{project}/Properties/launchSettings.json"]) ? ["--environment", "Development"] : [];
+        _running.Push(ServerProcess.Start("dotnet", [_folder[$"{project}/bin/Debug/net10.0/{project}.dll"], .. arguments[1..], .. profile],
             _folder.Path));
     }
 

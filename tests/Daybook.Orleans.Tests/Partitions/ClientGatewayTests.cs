@@ -15,7 +15,7 @@ public sealed class ClientGatewayTests(ITestOutputHelper output) : ClusterTest(o
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         cluster.AddClient(builder);
         await using var app = builder.Build();
-        app.MapDaybook().MapReadTogether();
+        app.MapDaybook(configure: options => options.ExposeAll()).AllowAnonymous().MapReadTogether();
         await app.StartAsync();
         using var client = new ApiClient(new Uri(app.Urls.Single()));
         for (var i = 0; i < 2; i++)

@@ -36,6 +36,8 @@ internal sealed class ExampleServers : IAsyncDisposable
         if (program.Has("Local.Postgres") || program.Has("UsePostgres"))
             _postgres = Keep(await PostgresServer.StartAsync(new() { Fsync = true })).ConnectionString;
         Variables.Add($"ConnectionStrings__daybook={_postgres}");
+        if (program.Has("MapDaybook(")) // as with 'dotnet run'; elsewhere, a gateway needs a list and a policy
+            Variables.Add("ASPNETCORE_ENVIRONMENT=Development");
         if (program.Has("Local.Nats"))
             _nats = Keep(await NatsServer.StartAsync()).Url;
         if (program.Has("Local.Kafka"))

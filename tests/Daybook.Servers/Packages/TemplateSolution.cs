@@ -40,7 +40,8 @@ public sealed partial class TemplateSolution : IDisposable
         return solution;
     }
 
-    /// <summary>Makes one from the template of a release, and updates its package references to this build.</summary>
+    /// <summary>Makes one from the template of a release, updates its package references to this build, and takes the upgrade steps
+    /// of the changelog.</summary>
     /// <inheritdoc cref="NewAsync"/>
     public static async Task<TemplateSolution> UpgradedAsync(Release release, string[] packages, string template, string name)
     {
@@ -51,6 +52,7 @@ public sealed partial class TemplateSolution : IDisposable
         await solution.InstallAsync(template, name);
         foreach (var project in Directory.GetFiles(solution[name], "*.csproj", SearchOption.AllDirectories))
             await File.WriteAllTextAsync(project, DaybookVersion().Replace(await File.ReadAllTextAsync(project), Release.Today));
+        solution.Replace($"{name}/{name}/Program.cs", "// http://localhost:5000/dashboard", "else gateway.AllowAnonymous(); //");
         return solution;
     }
 

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Consumers;
 using Daybook.Core.Features;
@@ -18,7 +19,7 @@ namespace Daybook;
 internal sealed class BookClient(CurrentModel models, IPartitionClient partitions, IEventStore streams, int maxStreams,
     CommandTelemetry telemetry)
 {
-    private CommandPipeline Pipeline => field ??= new(models, Recorded, Send);
+    private CommandPipeline Pipeline => field ??= new(models, Recorded, Send, () => IsFinalized);
 
     private KeyedStreams Keys => field ??= new(models, partitions);
 
@@ -54,6 +55,12 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
 
     public required DaybookOptions Options { get; init; }
 
+    /// <summary>The level of the book as this process knows it.</summary>
+    public required Func<Version> Level { get; init; }
+
+    /// <summary>Whether no process of 0.6.0 can see what is recorded from now on.</summary>
+    public bool IsFinalized => Level() >= BookLevels.V07;
+
     /// <summary>Makes what a process of the book offers to its callers.</summary>
     /// <param name="models">What is registered.</param>
     /// <param name="partitions">Where requests go.</param>
@@ -62,11 +69,12 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <param name="scheduler">Runs what goes on beside the callers.</param>
     /// <param name="time">The clock.</param>
     /// <param name="observedAs">As <see cref="BookSeams.ObservedAs"/>.</param>
+    /// <param name="level">See <see cref="Level"/>.</param>
     /// <param name="jobs">Supervises subscriptions; null in a client of silos.</param>
     /// <param name="waits">The projections that replies can wait for; null if this process knows none.</param>
     public static BookClient For(
         CurrentModel models, IPartitionClient partitions, IFeedSource feeds, DaybookOptions options, Scheduler scheduler, TimeProvider time,
-        string? observedAs, JobSupervisor? jobs = null, ReplySetup? waits = null)
+        string? observedAs, Func<Version> level, JobSupervisor? jobs = null, ReplySetup? waits = null)
     {
         var retries = new Retries(options.RequestTimeout, scheduler, time);
         var transactions = new TransactionReaders(
@@ -88,7 +96,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry, replies);
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)
         {
-            Transactions = transactions, Time = time, Scheduler = scheduler, Options = options, Replies = replies,
+            Transactions = transactions, Time = time, Scheduler = scheduler, Options = options, Replies = replies, Level = level,
         };
     }
 
@@ -104,7 +112,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         closing.Token.Register(network.Close);
         if (models.Now.Shapes is { Guards.IsFollowing: false } shapes)
             shapes.Guards.Follow(shapes, token => EventShapesRpc.SendAsync(partitions, token), time, since: DateTimeOffset.MinValue);
-        return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs, waits: waits);
+        return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs,
+            partitions.Level, waits: waits);
     }
 
     public ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CommandId id, CommandOptions? options,
@@ -138,7 +147,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
             given = TenantScope.Checked(RequestCheck.Command(id, options));
             var model = models.Now;
             return models.MayChange || model.Behaviors.Length > 0 || model.TryCommand<TCommand>() is not { IsPlain: true } binding
-                || FormerIds.Of(id) is not null
+                || FormerIds.Of(id) is not null || IdSenders.Of(id, given) != 0
                 ? SendThroughPipelineAsync(command, id, given, cancellationToken)
                 : Send(new CommandRequest<TCommand>(binding.For(command, given), command, id, given), cancellationToken);
         }

@@ -83,6 +83,7 @@ internal sealed partial class CommandPassage(
         }
         catch (Exception e)
         {
+            NotePersonalData(e);
             if (await OverruleAsync(step, options, e).ConfigureAwait(false) is { } recorded)
                 return Logged(recorded, e);
             throw;
@@ -150,19 +151,43 @@ internal sealed partial class CommandPassage(
             var prepared = await current.PrepareAsync(_objects, _id, RequestCheck.Command(_id, options), cancellationToken)
                 .ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
-            var request = current.Request(_id, prepared);
+            var sender = IdSenders.Of(_id, prepared);
+            var request = current.Request(_id, sender != 0 && pipeline.RecordsSenders ? prepared with { Sender = sender } : prepared);
             isSent = true;
-            var outcome = current.Open(await pipeline.SendAsync(request, cancellationToken).ConfigureAwait(false));
-            return request.IsRetry ? Recorded(outcome) : outcome;
+            try
+            {
+                return await SendAsync(current, request).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused && sender != 0)
+            {
+                // The first attempt may have the other form: it was recorded at another level, or did not come from a request.
+                var other = prepared with { Sender = request.Options.Sender == 0 ? sender : 0 };
+                return await SendAsync(current, current.Request(_id, other)).ConfigureAwait(false);
+            }
         }
-        catch (Exception e) when (isSent ? IsInvalid(e) : RecordedOutcomes.MayOverrule(e, cancellationToken))
+        catch (Exception e) when (!isSent || IsInvalid(e))
         {
-            if (await pipeline.Recorded.OfAsync(current, _id, options, checksSender: false, cancellationToken).ConfigureAwait(false)
-                is { } recorded)
+            NotePersonalData(e);
+            if ((isSent || RecordedOutcomes.MayOverrule(e, cancellationToken))
+                && await pipeline.Recorded.OfAsync(current, _id, options, checksSender: false, cancellationToken).ConfigureAwait(false)
+                    is { } recorded)
                 return Logged(Recorded(recorded), e);
             throw;
         }
     });
+
+    private async ValueTask<Outcome> SendAsync(SentCommand current, WriteRequest request)
+    {
+        var outcome = current.Open(await pipeline.SendAsync(request, cancellationToken).ConfigureAwait(false));
+        return request.IsRetry ? Recorded(outcome) : outcome;
+    }
+
+    /// <summary>The sender gets the exception of a behavior or preparation as it is, but logs do not.</summary>
+    private void NotePersonalData(Exception failure)
+    {
+        if (model.Codec.Transforms && failure is not DaybookException { IsTransient: true })
+            MaskedErrors.Note(failure, model.Codec.Transform.MaskOf(command.Command));
+    }
 
     private ValueTask<Outcome?> OfSameSenderAsync(CommandOptions options) =>
         pipeline.Recorded.OfAsync(command, _id, options, checksSender: true, cancellationToken, requiresHeaders: true);

@@ -10,12 +10,16 @@ namespace Daybook;
 /// <param name="models">What is registered.</param>
 /// <param name="recorded">Finds the outcomes of earlier attempts.</param>
 /// <param name="send">Sends it to its partition.</param>
+/// <param name="isFinalized">See <see cref="BookClient.IsFinalized"/>.</param>
 internal sealed class CommandPipeline(
-    CurrentModel models, RecordedOutcomes recorded, Func<WriteRequest, CancellationToken, ValueTask<Outcome>> send)
+    CurrentModel models, RecordedOutcomes recorded, Func<WriteRequest, CancellationToken, ValueTask<Outcome>> send, Func<bool> isFinalized)
 {
     public CurrentModel Models => models;
 
     public RecordedOutcomes Recorded => recorded;
+
+    /// <summary>Whether a new command is recorded with its <see cref="CommandOptions.Sender"/>, which 0.6.0 would not recognize.</summary>
+    public bool RecordsSenders => isFinalized();
 
     /// <summary>Sends a command through the behaviours. If it fails and the model has changed, one of them may have missed what its plugin
     /// no longer has. Then it passes those of the next model, under the same id.</summary>

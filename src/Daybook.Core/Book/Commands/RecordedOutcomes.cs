@@ -36,9 +36,16 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
         if (await RequestOfAsync(command, id, options).ConfigureAwait(false) is not { } request)
             return null;
         var anonymous = TenantOf(options) with { Receipt = options.Receipt, IsRebuilt = options.IsRebuilt, CausedAt = options.CausedAt };
-        var probe = new RetryProbe(request.First.Stream, id, checksSender ? options : anonymous,
-            CommandFingerprint.Under(options, request.Fingerprint), "", checksSender, requiresHeaders);
-        return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;
+        var sender = IdSenders.Of(id, options);
+        CommandOptions[] forms = sender == 0 ? [options] : [options with { Sender = sender }, options];
+        foreach (var form in forms)
+        {
+            var probe = new RetryProbe(request.First.Stream, id, checksSender ? options : anonymous,
+                CommandFingerprint.Under(form, request.Fingerprint), "", checksSender, requiresHeaders);
+            if (await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome)
+                return command.Open(outcome);
+        }
+        return null;
     }
 
     /// <summary>The same for a command that cannot be created or has no handler, by its name and any request hash. No behavior can

@@ -1,14 +1,17 @@
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Scheduling;
 
 namespace Daybook;
 
 // The life cycle of a host: it starts once, at its turn or at the first call, and every stop and disposal waits for the same closing.
 [Unsupervised("Those who start or stop the host await it.")]
+[SuppressMessage("Design", "CA2213", Justification = "The source has no timer, and subscriptions may keep its token.")]
 internal abstract partial class BookHost : IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
+    private volatile CancellationTokenSource _stopping = new();
     private ExecutionContext? _context;
     private Task? _starting;
     private Task? _closing;
@@ -26,6 +29,9 @@ internal abstract partial class BookHost : IAsyncDisposable, IDisposable
     /// <summary>Invoked when the book has resolved services that it keeps using.</summary>
     public Action? ServicesResolved { get; set; }
 
+    /// <summary>Cancelled by <see cref="EndSubscriptionsAsync"/>.</summary>
+    public CancellationToken Stopping => _stopping.Token;
+
     /// <summary>Lets a call start the book, because the application's hosted services may come first. The start runs in the execution
     /// context of this call, so that background work does not inherit the tenant or the trace of some request.</summary>
     public void AllowEarlyStart()
@@ -41,12 +47,18 @@ internal abstract partial class BookHost : IAsyncDisposable, IDisposable
         lock (_gate)
         {
             if (_closing is { IsCompleted: true })
+            {
                 (_starting, _closing, _isAbandoned) = (null, null, false);
+                _stopping = new CancellationTokenSource();
+            }
             starting = _closing is null ? _starting ?? Begin() : throw BookClosing.Error("The host is stopping.");
         }
         await starting.ConfigureAwait(false);
         await FinishStartAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Call it before the host stops its web server and its services, which may wait for subscriptions.</summary>
+    public Task EndSubscriptionsAsync() => Scheduler.ThreadPool.CancelAsync(_stopping);
 
     /// <summary>The host has begun to stop the services that the book's consumers may depend on.</summary>
     public virtual void NoteStopping(CancellationToken cancellationToken) => _wasToldInTime |= !cancellationToken.IsCancellationRequested;

@@ -18,6 +18,10 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     /// <summary>The tenant, correlation and cause that the running reaction passes on to commands; null outside of a reaction.</summary>
     public static CommandOptions? AmbientOptions => CurrentReaction.Options;
 
+    /// <summary>The attempt of a reaction that the calling code runs in; null outside of one.</summary>
+    public static RunningReaction? Reaction =>
+        CurrentReaction.Running is var (context, delivery, book) ? new RunningReaction(context, delivery, book) : null;
+
     /// <summary>What is registered at the moment, including plugins.</summary>
     public BookCatalog Catalog => BookCatalog.Of(client.Models.Now);
 
@@ -68,6 +72,10 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     /// <summary>Makes commands that are sent with an id fall back to the id that earlier releases derived from the same idempotency key.
     /// It applies until the calling async method returns.</summary>
     public static void SetFormerId(CommandId id, CommandId former) => FormerIds.Set(id, former);
+
+    /// <summary>Keeps other users from getting the outcome of the command that is sent with an id. It applies until the calling async
+    /// method returns.</summary>
+    public static void SetSender(CommandId id, string user) => IdSenders.Set(id, user);
 
     /// <summary>Options by which a retry is recognized by its request, because its command may have other content by then.</summary>
     /// <param name="options">The other options.</param>

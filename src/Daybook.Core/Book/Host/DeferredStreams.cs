@@ -5,8 +5,10 @@ using Daybook.Core.Model;
 namespace Daybook;
 
 /// <summary>The streams of a book that may not be open yet when they are injected.</summary>
-internal sealed class DeferredStreams(IBookHost host) : IEventStore, ITransactionStore
+internal sealed class DeferredStreams(BookHost host) : IEventStore, ITransactionStore
 {
+    public CancellationToken Stopping => host.Stopping;
+
     public async ValueTask<Outcome> AppendAsync(
         StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
         CancellationToken cancellationToken = default) => await (await OpenAsync(cancellationToken).ConfigureAwait(false))
@@ -23,11 +25,12 @@ internal sealed class DeferredStreams(IBookHost host) : IEventStore, ITransactio
 
     public IAsyncEnumerable<BookEvent> SubscribeAsync(BookPosition? from = null, EventFilter? filter = null,
         CancellationToken cancellationToken = default) =>
-        ReadAsync(streams => streams.SubscribeAsync(from, filter, cancellationToken), cancellationToken);
+        HostStop.UntilAsync(token => ReadAsync(streams => streams.SubscribeAsync(from, filter, token), token), this, cancellationToken);
 
     public IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
         string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
-        ReadAsync(streams => streams.SubscribeAsync(name, filter, from, cancellationToken), cancellationToken);
+        HostStop.UntilAsync(
+            token => ReadAsync(streams => streams.SubscribeAsync(name, filter, from, token), token), this, cancellationToken);
 
     public async ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
         await (await OpenAsync(cancellationToken).ConfigureAwait(false)).ParkedAsync(name, cancellationToken).ConfigureAwait(false);

@@ -68,8 +68,8 @@ internal sealed class BookEngine
         _closing.Token.Register(() => Network?.Close());
         Ids.Connect(Router, remote, Services);
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
-        Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, plan.Jobs,
-            new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout)
+        Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs, () => Level.Value,
+            plan.Jobs, new ReplySetup(readModels, Projections.Waited, plan.ReadModels.Options.ReplyTimeout)
             {
                 MayExist = Projections.MayHave,
                 Closing = Router.Closing,

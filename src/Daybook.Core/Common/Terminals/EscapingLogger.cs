@@ -33,17 +33,12 @@ internal sealed class EscapingLogger(ILogger inner) : ILogger
 
     private static Exception? Escape(Exception? exception)
     {
-        if (ExceptionText.Readable(exception)?.ToString() is not { } text)
+        if (ExceptionText.Readable(exception) is not { } readable)
             return exception;
+        var masked = MaskedErrors.Of(readable); // an escaped value would no longer be found
+        var text = masked.ToString();
         var escaped = TerminalText.Escape(text, keepsLayout: true);
-        return ReferenceEquals(escaped, text) ? exception : new EscapedException(TerminalText.Escape(exception!.Message), escaped);
-    }
-
-    /// <summary>Stands in for an exception whose text has control characters. Its text includes the type, causes and stack trace of the
-    /// original.</summary>
-    private sealed class EscapedException(string message, string text) : Exception(message)
-    {
-        public override string ToString() => text;
+        return ReferenceEquals(escaped, text) ? masked : new RewrittenException(TerminalText.Escape(masked.Message), escaped);
     }
 }
 

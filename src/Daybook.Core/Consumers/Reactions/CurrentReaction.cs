@@ -5,16 +5,22 @@ internal sealed class CurrentReaction : IDisposable
 {
     private static readonly AsyncLocal<CurrentReaction?> s_current = new();
 
-    private volatile ReactionContext? _context;
+    private volatile Attempt? _attempt;
 
-    private CurrentReaction(ReactionContext context) => _context = context;
+    private CurrentReaction(Attempt attempt) => _attempt = attempt;
+
+    /// <summary>Null outside of a reaction.</summary>
+    public static Attempt? Running => s_current.Value?._attempt;
 
     /// <summary>The tenant, correlation and cause that the event passes on to commands; null outside of a reaction.</summary>
-    public static CommandOptions? Options => s_current.Value?._context?.FromEvent;
+    public static CommandOptions? Options => Running?.Context.FromEvent;
 
     /// <summary>Makes a reaction the current one for the calling method and all that it starts, until the result is disposed.</summary>
-    public static CurrentReaction Enter(ReactionContext context) => s_current.Value = new CurrentReaction(context);
+    public static CurrentReaction Enter(ReactionContext context, Delivery delivery, IReactingBook book) =>
+        s_current.Value = new CurrentReaction(new Attempt(context, delivery, book));
 
     /// <summary>Background work that the reaction started keeps the execution context, but no longer acts for the event.</summary>
-    public void Dispose() => _context = null;
+    public void Dispose() => _attempt = null;
+
+    internal sealed record Attempt(ReactionContext Context, Delivery Delivery, IReactingBook Book);
 }

@@ -25,7 +25,7 @@ public static class TransactionExtensions
     /// <summary>Reads the committed transactions, like <see cref="ReadTransactionsAsync"/>, and then keeps waiting for new ones.</summary>
     /// <remarks>
     /// It reads only as fast as it is enumerated, and survives changes of owner. It ends when the token is cancelled or the book closes
-    /// (<see cref="ErrorCode.Closed"/>).
+    /// (<see cref="ErrorCode.Closed"/>), and without an error when the book's host begins to stop.
     /// </remarks>
     /// <inheritdoc cref="ReadTransactionsAsync"/>
     public static TransactionFeed SubscribeToTransactionsAsync(

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Daybook.Core.Consumers;
 using Daybook.Projections;
 
@@ -28,10 +29,12 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
     public TransactionWait? Wait => _reader?.Stall;
 
     /// <inheritdoc/>
-    public async IAsyncEnumerator<BookTransaction> GetAsyncEnumerator(CancellationToken cancellationToken = default)
+    public IAsyncEnumerator<BookTransaction> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
+        (_request.IsEndless ? HostStop.UntilAsync(ReadAsync, _store, _request.Token) : ReadAsync(_request.Token))
+            .GetAsyncEnumerator(cancellationToken);
+
+    private async IAsyncEnumerable<BookTransaction> ReadAsync([EnumeratorCancellation] CancellationToken token)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(_request.Token, cancellationToken);
-        var token = !cancellationToken.CanBeCanceled ? _request.Token : _request.Token.CanBeCanceled ? either.Token : cancellationToken;
         token.ThrowIfCancellationRequested();
         var (readers, models) = await _store.TransactionsAsync(token).ConfigureAwait(false);
         var selection = new EventSelection(_request.Filter, readers.Feeds.Map, models);

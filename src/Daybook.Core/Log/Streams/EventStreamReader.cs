@@ -309,8 +309,10 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         }
         catch (Exception e)
         {
+            MaskedErrors.Note(e, text => model.Codec.Transform.Redact(recorded, text));
             throw new DaybookException(e is DaybookException d ? d.Code : ErrorCode.HandlerFailed,
-                $"Event {recorded.Version} ('{recorded.Type}') of stream '{recorded.Stream}' cannot be folded: {ExceptionText.Of(e)}", e);
+                $"Event {recorded.Version} ('{recorded.Type}') of stream '{recorded.Stream}' cannot be folded: {ExceptionText.Of(e)}",
+                MaskedErrors.Of(e));
         }
         finally
         {

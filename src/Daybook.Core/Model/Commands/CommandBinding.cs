@@ -246,7 +246,7 @@ internal sealed class CommandBinding<TCommand>(
         }
         catch (Exception e)
         {
-            _guard?.Failed(ExceptionText.Of(e));
+            _guard?.Failed(Aggregates[0].Codec.Transform.MaskOf(command)(ExceptionText.Of(e)));
             throw new DaybookException(ErrorCode.HandlerFailed, $"The handler of '{typeof(TCommand)}' failed: {ExceptionText.Of(e)}", e);
         }
         finally

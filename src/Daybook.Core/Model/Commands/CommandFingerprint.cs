@@ -24,9 +24,12 @@ internal static class CommandFingerprint
         return With(s_append, hash);
     }
 
-    /// <summary>Replaces the content in a fingerprint with <see cref="CommandOptions.RequestHash"/>, if there is one.</summary>
+    /// <summary>Replaces the content in a fingerprint with <see cref="CommandOptions.RequestHash"/>, or else adds
+    /// <see cref="CommandOptions.Sender"/> to it, if there is one.</summary>
     public static ulong Under(CommandOptions options, ulong fingerprint) =>
-        options.RequestHash == 0 ? fingerprint : Join(fingerprint >> BodyBits << BodyBits, options.RequestHash);
+        options.RequestHash != 0 ? Join(fingerprint >> BodyBits << BodyBits, options.RequestHash)
+        : options.Sender != 0 ? With(fingerprint >> BodyBits << BodyBits, HashMix.Chain(fingerprint, options.Sender))
+        : fingerprint;
 
     /// <summary>The fingerprint of a command of this name that was created from a request.</summary>
     public static ulong OfRequest(string name, ulong requestHash) => Join(BitsOf(name), requestHash);

@@ -57,6 +57,15 @@ internal interface IValueTransform
 
     /// <summary>Removes the protected content of an event from a message about it, so that the message can be stored.</summary>
     string Redact(RecordedEvent? recorded, string text);
+
+    /// <summary>Removes the protected content of a command from a message about it.</summary>
+    /// <param name="command">The command; null for an append.</param>
+    /// <param name="options">Its options, with what was prepared for it.</param>
+    /// <param name="targets">The aggregates that its handler saw.</param>
+    /// <param name="states">Their states.</param>
+    Func<string, string> MaskOf(
+        object? command, CommandOptions? options = null, ReadOnlySpan<Target> targets = default,
+        ReadOnlySpan<StreamState> states = default);
 }
 
 /// <summary>A command with its decision, before the outcome is recorded.</summary>

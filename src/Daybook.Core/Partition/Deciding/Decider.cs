@@ -87,6 +87,11 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             request.Wait.IsDecided = false;
             return Verdict.NeedsLoad(missing);
         }
+        catch (DaybookException e) when (e.Code == ErrorCode.HandlerFailed && context.Model.Codec.Transforms)
+        {
+            // The error may go to another process, or into the application's own log.
+            throw MaskedErrors.Of(e, context.Model.Codec.Transform.MaskOf(request.Command, request.Options, targets, states));
+        }
         finally
         {
             if (getsCopies)

@@ -47,7 +47,9 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
     /// <summary>Classifies and logs a failure. It shows from the next change of the status on.</summary>
     public ActiveFailure Add(object activity, Exception error, JournalOffset offset)
     {
-        var text = run.Context.Decoder.Redact(ActiveFailure.EventOf(error), ExceptionText.Of(error));
+        if (ActiveFailure.EventOf(error) is { } recorded)
+            MaskedErrors.Note(error, quoting => run.Context.Decoder.Redact(recorded, quoting));
+        var text = ExceptionText.Of(error);
         ActiveFailure failure;
         lock (_lock)
         {

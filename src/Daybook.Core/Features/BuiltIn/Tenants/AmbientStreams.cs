@@ -8,6 +8,8 @@ internal sealed class AmbientStreams(ITenantHost host) : IEventStore, ITransacti
 {
     public ITenantHost Host => host;
 
+    public CancellationToken Stopping => TransactionExtensions.StoreOf(host.AllStreams).Stopping;
+
     private IEventStore Current => host.Ambient.Scope is { IsNone: false } scope ? new TenantStreams(host, scope) : host.AllStreams;
 
     public ValueTask<Outcome> AppendAsync(

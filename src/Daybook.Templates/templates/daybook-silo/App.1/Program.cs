@@ -56,6 +56,10 @@ if (!app.Configuration.GetValue("Daybook:AllowAnonymous", defaultValue: app.Envi
     if (!app.Configuration.GetSection("Authentication").Exists())
         app.Logger.LogWarning("The gateway rejects all requests. Configure Authentication:Schemes:Bearer, or set Daybook:AllowAnonymous");
 }
+else
+{
+    gateway.AllowAnonymous();
+}
 
 // http://localhost:5001/dashboard; outside Development it needs a policy, or a token in the setting Daybook:Dashboard:Token
 app.MapDaybookDashboard();

@@ -10,16 +10,21 @@ internal static class JsonTexts
     /// <summary>A shorter value in ASCII is part of many words, so it counts only as a whole word.</summary>
     private const int ShortestPart = 3;
 
+    /// <summary>A shorter number is more likely to be a version or a count in the message.</summary>
+    private const int ShortestNumber = 4;
+
     private const string Hidden = "***";
 
-    /// <summary>The string values at any depth.</summary>
-    public static List<string> In(ReadOnlySpan<byte> json)
+    /// <summary>The string values at any depth, and optionally the numbers that are long enough to identify somebody.</summary>
+    public static List<string> In(ReadOnlySpan<byte> json, bool withNumbers = false)
     {
         var texts = new List<string>();
         for (var reader = new Utf8JsonReader(json); reader.Read();)
         {
             if (reader.TokenType == JsonTokenType.String && reader.GetString() is { Length: > 0 } text)
                 texts.Add(text);
+            else if (withNumbers && reader.TokenType == JsonTokenType.Number && reader.ValueSpan.Length >= ShortestNumber)
+                texts.Add(Encoding.UTF8.GetString(reader.ValueSpan));
         }
         return texts;
     }

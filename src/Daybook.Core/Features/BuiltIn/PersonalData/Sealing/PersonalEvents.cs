@@ -110,23 +110,33 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
             : [];
 
     /// <summary>The text in the encrypted members of an event, as far as their keys are loaded.</summary>
-    public IEnumerable<string> TextsOf(EventData stored) =>
+    public IEnumerable<string> TextsOf(EventData stored) => TextsOf(stored, withNumbers: false);
+
+    private IEnumerable<string> TextsOf(EventData stored, bool withNumbers) =>
         from part in SealedPart.In(stored.Type, stored.Data.Span)
         let members = keys?.Find(part.Subject) is { Key.IsEmpty: false } key ? part.TryDecrypt(key) : null
         where members is not null
-        from text in JsonTexts.In([(byte)'{', .. members, (byte)'}'])
+        from text in JsonTexts.In([(byte)'{', .. members, (byte)'}'], withNumbers)
         select text;
 
     public string Redact(RecordedEvent? recorded, string text)
     {
         try
         {
-            return recorded is null || !IsActive ? text : JsonTexts.Redact(text, TextsOf(new EventData(recorded.Type, recorded.Data)));
+            return recorded is null || !IsActive ? text
+                : JsonTexts.Redact(text, TextsOf(new EventData(recorded.Type, recorded.Data), withNumbers: true));
         }
         catch (DaybookException)
         {
             return text; // the event is damaged, so nobody has read its data
         }
+    }
+
+    public Func<string, string> MaskOf(
+        object? command, CommandOptions? options, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    {
+        var texts = Values is null ? [] : SeenTexts.Of(Values, codec.Serializer, command, options, targets, states);
+        return text => JsonTexts.Redact(text, texts);
     }
 
     public ValueTask PrepareAsync(RecordedEvent recorded, CancellationToken cancellationToken) =>

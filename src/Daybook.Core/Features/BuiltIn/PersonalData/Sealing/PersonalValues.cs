@@ -144,8 +144,22 @@ internal sealed class PersonalValues(
             : [];
     }
 
+    /// <summary>The text and numbers in the marked members of what was prepared for a command.</summary>
+    public List<string> PreparedTextsOf(object command, CommandOptions options)
+    {
+        var texts = new List<string>();
+        if (prepared.GetValueOrDefault(command.GetType()) is not { } type
+            || options.Headers?.GetValueOrDefault(PreparedAttribute.Header) is not { } header)
+            return texts;
+        if (Wholes.Contains(type.ToString()))
+            return JsonTexts.In(Encoding.UTF8.GetBytes(header), withNumbers: true);
+        if (_types.TryGetValue(type, out var marked))
+            Erase(marked, Encoding.UTF8.GetBytes(header), texts, withNumbers: true);
+        return texts;
+    }
+
     /// <summary>The text in the marked members of a command.</summary>
-    public List<string> TextsOf(object? command)
+    public List<string> TextsOf(object? command, bool withNumbers = false)
     {
         var (texts, json) = (new List<string>(), new ArrayBufferWriter<byte>());
         if (command is null || !_types.TryGetValue(command.GetType(), out var type))
@@ -153,7 +167,7 @@ internal sealed class PersonalValues(
         try
         {
             serializer.Serialize(command, json);
-            Erase(type, json.WrittenSpan, texts);
+            Erase(type, json.WrittenSpan, texts, withNumbers);
         }
         catch (DaybookException)
         {
@@ -196,7 +210,7 @@ internal sealed class PersonalValues(
     }
 
     /// <summary>An object with its marked members erased. Their text is added to <paramref name="texts"/>.</summary>
-    private static byte[] Erase(PersonalType type, ReadOnlySpan<byte> json, List<string> texts)
+    private static byte[] Erase(PersonalType type, ReadOnlySpan<byte> json, List<string> texts, bool withNumbers = false)
     {
         var (erased, copied) = (new ArrayBufferWriter<byte>(), 0);
         var reader = new Utf8JsonReader(json);
@@ -210,7 +224,7 @@ internal sealed class PersonalValues(
             erased.Write(json[copied..start]);
             erased.Write(member.Erased);
             copied = (int)reader.BytesConsumed;
-            texts.AddRange(JsonTexts.In([(byte)'{', .. json[start..copied], (byte)'}']));
+            texts.AddRange(JsonTexts.In([(byte)'{', .. json[start..copied], (byte)'}'], withNumbers));
         }
         return [.. erased.WrittenSpan, .. json[copied..]];
     }
