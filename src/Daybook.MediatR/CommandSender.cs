@@ -4,9 +4,10 @@ namespace Daybook.MediatR;
 
 /// <summary>Sends a command. One that is sent in response to an event gets that event's tenant, correlation and cause.</summary>
 /// <param name="book">The book.</param>
+/// <param name="catalog">Its commands.</param>
 /// <param name="scheduler">Makes new command ids.</param>
 /// <param name="services">The scope of the mediator, or the root provider.</param>
-internal sealed class CommandSender(IDaybook book, Scheduler scheduler, IServiceProvider services)
+internal sealed class CommandSender(IDaybook book, BookCatalog catalog, Scheduler scheduler, IServiceProvider services)
 {
     /// <summary>The book, or the scope of the tenant whose event or request is being handled.</summary>
     internal IDaybook Book => CommandGateway.InScope(book, Options);
@@ -16,10 +17,14 @@ internal sealed class CommandSender(IDaybook book, Scheduler scheduler, IService
     internal ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CancellationToken cancellationToken)
         where TCommand : notnull
     {
-        var (scoped, delivery) = (Book, Delivery.Of(services));
-        if (delivery is not null && command is not IIdentifiedCommand)
+        var scoped = Book;
+        if (command is IIdentifiedCommand identified)
+            return scoped.SendAsync(command, identified.CommandId, Options, cancellationToken);
+        if (Delivery.Of(services) is { } delivery)
             return delivery.SendAsync(command, cancellationToken);
-        var id = command is IIdentifiedCommand identified ? identified.CommandId : new CommandId(scheduler.NewId());
-        return scoped.SendAsync(command, id, Options, cancellationToken);
+        if (CommandGateway.Reaction is not { } reaction)
+            return scoped.SendAsync(command, new CommandId(scheduler.NewId()), Options, cancellationToken);
+        var first = catalog.TargetsOf(command).FirstOrDefault().Stream;
+        return ReactionSteps.SendAsync(reaction.Context, command, first, reaction.IsIn(book) ? null : scoped, cancellationToken);
     }
 }

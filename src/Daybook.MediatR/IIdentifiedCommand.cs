@@ -2,7 +2,8 @@ namespace Daybook.MediatR;
 
 /// <summary>A MediatR request that carries its own command id, so that it takes effect only once if a client retries it.</summary>
 /// <remarks>
-/// Implement it explicitly, because the id is not part of the command's content. Other requests get a new id each time they are sent.
+/// Implement it explicitly, because the id is not part of the command's content. Other requests get a new id each time they are sent,
+/// except in a reaction or a notification handler.
 /// </remarks>
 public interface IIdentifiedCommand
 {

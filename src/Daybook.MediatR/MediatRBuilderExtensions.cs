@@ -40,7 +40,8 @@ public static class MediatRBuilderExtensions
             services.Remove(handler);
             AddSender(services, handler.ServiceType);
         }
-        services.TryAddTransient(scope => new CommandSender(scope.GetRequiredService<IDaybook>(), book.Scheduler, scope));
+        services.TryAddTransient(scope => new CommandSender(
+            scope.GetRequiredService<IDaybook>(), scope.GetRequiredService<BookCatalog>(), book.Scheduler, scope));
         services.TryAddScoped<ReactionContext>(scope => Delivery.Of(scope)?.Context
             ?? throw new InvalidOperationException("A ReactionContext is available only while a committed event is being delivered."));
         book.Setup.DeclareHandledEvents(typeof(NotificationReaction), () => NotificationsIn(services));
