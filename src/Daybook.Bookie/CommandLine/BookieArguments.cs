@@ -49,6 +49,10 @@ internal sealed record BookieArguments
             HelpName = "ADDRESS", Description = "The address to listen on and to register.", DefaultValueFactory = _ => IPAddress.Loopback,
             CustomParser = Address,
         };
+        var trusted = new Option<bool>("--trusted-network")
+        {
+            Description = "Allow a --host beyond loopback without --certificate. Whoever reaches it can read and overwrite the data.",
+        };
         var root = Validated.LedgersRoot();
         var format = new Option<bool>("--format") { Description = "Create the cluster in ZooKeeper if it does not exist yet." };
         var minFree = Validated.Number("--min-free", "BYTES",
@@ -62,10 +66,12 @@ internal sealed record BookieArguments
             "--replace-lost-data")
             { Description = "Start with an empty folder although this bookie once had data; see docs/internals/bookie.md." };
         var clear = new Option<bool>("--clear-limbo") { Description = "Leave limbo; fails while entries are still missing." };
-        foreach (var option in (Option[])[zooKeeper, alone, data, port, host, root, format, minFree, garbage, log, frame, replace, clear])
+        Option[] all = [zooKeeper, alone, data, port, host, trusted, root, format, minFree, garbage, log, frame, replace, clear];
+        foreach (var option in all)
             command.Add(option);
         var security = new SecurityOptions();
         security.AddTo(command);
+        security.RequireBeyondLoopback(command, host, trusted);
         command.Validators.Add(words =>
         {
             if (words.GetResult(zooKeeper) is null != words.GetValue(alone))

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Daybook.BookKeeper;
@@ -32,6 +33,15 @@ internal sealed class SecurityOptions
                 words.AddError("--certificate and --authority must be used together.");
         });
     }
+
+    /// <summary>Refuses an address that other machines can reach, unless peers must authenticate or the network is trusted.</summary>
+    public void RequireBeyondLoopback(Command command, Option<IPAddress> host, Option<bool> trusted) => command.Validators.Add(words =>
+    {
+        if (words.GetResult(host) is { Tokens: [var given] } && IPAddress.TryParse(given.Value, out var address)
+            && !IPAddress.IsLoopback(address) && words.GetResult(_certificate) is null && !words.GetValue(trusted))
+            words.AddError($"Whoever reaches {address} could read and overwrite the bookie's data. Add --certificate FILE --authority " +
+                $"FILE, or {trusted.Name} if only the cluster can reach that address.");
+    });
 
     public BookieSecurity Read(ParseResult words) => new(words.GetValue(_certificate), words.GetValue(_authority), words.GetValue(_login));
 

@@ -12,6 +12,7 @@ public sealed class ProgramTests
     [InlineData("--data x --port http --no-zk", "--port needs a number from 1 to 65535, not 'http'")]
     [InlineData("--data x --port 1 --zk a:1 --ledgers-root ledgers", "--ledgers-root needs a path")]
     [InlineData("--data x --port 1 --no-zk --host nowhere.example", "--host needs an address")]
+    [InlineData("--data x --port 1 --no-zk --host 192.0.2.1", "--authority FILE, or --trusted-network")]
     [InlineData("--data --port 1", "'1'")]
     [InlineData("--data x --port 1 --zk a:1 --certificate none.pem --authority none.pem", "--certificate: none.pem cannot be used")]
     [InlineData("--data x --port 1 --zk a:1 --certificate none.pem", "must be used together")]

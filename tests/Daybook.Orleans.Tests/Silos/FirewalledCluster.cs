@@ -37,7 +37,7 @@ internal sealed class FirewalledCluster(string kind, SeparateNetwork network) : 
         _zooKeeper = $"{network.Here}:{zooKeeper.Port}";
         _targets.Add(("ZooKeeper", zooKeeper.Port));
         for (var i = 0; i < 3; i++)
-            _targets.Add(("bookies", Own(await BookieProcess.StartAsync(_zooKeeper, "--host", network.Here)).Port));
+            _targets.Add(("bookies", Own(await BookieProcess.StartAsync(_zooKeeper, "--host", network.Here, "--trusted-network")).Port));
     }
 
     /// <param name="isFar">Whether it runs behind the firewall.</param>

@@ -31,7 +31,7 @@ internal sealed class SmallCluster : IAsyncDisposable
         cluster._processes.Add(server);
         cluster._zooKeeper = $"{host}:{server.Port}";
         for (var i = 0; i < 2; i++)
-            cluster._processes.Add(await BookieProcess.StartAsync(cluster._zooKeeper, "--host", host));
+            cluster._processes.Add(await BookieProcess.StartAsync(cluster._zooKeeper, "--host", host, "--trusted-network"));
         return cluster;
     }
 

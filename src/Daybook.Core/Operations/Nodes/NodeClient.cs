@@ -14,9 +14,16 @@ internal sealed class NodeClient : IDisposable
 
     /// <param name="page">The address of the dashboard, with a slash at its end.</param>
     /// <param name="token">The bearer token that it is sent; null for none.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the token would cross a network unencrypted.</exception>
     public NodeClient(Uri page, string? token)
     {
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, ConnectTimeout = TimeSpan.FromSeconds(10) };
+        var isPlain = token is not null && page.Scheme == Uri.UriSchemeHttp;
+        if (isPlain && !page.IsLoopback)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The token was not sent, because http://{page.Authority} is not encrypted. Use the node's https:// address, or " +
+                "forward its port to this machine, as 'ssh -L' and 'kubectl port-forward' do, and use http://localhost:PORT. If the node " +
+                $"needs no token, omit --token and unset {BookOperations.TokenVariable}.");
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !isPlain, ConnectTimeout = TimeSpan.FromSeconds(10) };
         _http = new HttpClient(handler) { BaseAddress = page };
         if (token is not null)
             _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
