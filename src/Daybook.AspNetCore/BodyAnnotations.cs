@@ -35,7 +35,8 @@ internal sealed class BodyAnnotations(JsonSerializerOptions json, IServiceProvid
         if (context.GetEndpoint()?.Metadata.GetMetadata<IDisableValidationMetadata>() is not null
             || new BodyAnnotations(json, context.RequestServices).Find(body) is not { } failure)
             return;
-        var (path, message) = ($"${failure.Path}", (failure.Result.ErrorMessage ?? "It is not valid").TrimEnd('.'));
+        var path = $"${failure.Path}";
+        var message = (failure.Result.ErrorMessage ?? "It is not valid").TrimEnd('.');
         throw new HttpProblemException(StatusCodes.Status400BadRequest, "Invalid body", JsonProblem.Of(path, message), path)
         {
             IsAboutJson = isCommand,

@@ -44,7 +44,8 @@ internal static class GatewayPolicies
     {
         if (ServedBook.OptionsOf(context) is not { } options)
             return true;
-        var (services, metadata) = (context.RequestServices, context.GetEndpoint()!.Metadata);
+        var services = context.RequestServices;
+        var metadata = context.GetEndpoint()!.Metadata;
         // One by one, so that a policy sees only the identities of its own schemes.
         foreach (var each in types.Where(type => !IsExempt(metadata, options, type)).SelectMany(options.PoliciesOf))
         {
