@@ -18,6 +18,7 @@ internal sealed class DeleteAggregatesCommand(NodePlace node)
         HelpName = "NAME", Description = "The tenant of the streams, which then have their plain keys.",
     };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show what would go and stay, and change nothing." };
+    private readonly Option<bool> _force = ForceOption.Create();
     private readonly Confirmation _confirmation = new();
 
     /// <param name="variable">Looks up an environment variable.</param>
@@ -27,7 +28,7 @@ internal sealed class DeleteAggregatesCommand(NodePlace node)
     {
         var command = new Command("delete", "Delete aggregates with their events for good. Exits with 1 if that is stuck.")
         {
-            _streams, _tenant, _dryRun, _confirmation.Option,
+            _streams, _tenant, _dryRun, _force, _confirmation.Option,
         };
         node.AddTo(command);
         command.SetAction(RunAsync);
@@ -39,8 +40,9 @@ internal sealed class DeleteAggregatesCommand(NodePlace node)
         var output = words.InvocationConfiguration.Output;
         var streams = words.GetRequiredValue(_streams);
         var tenant = words.GetValue(_tenant);
+        var force = words.GetValue(_force);
         await using var book = node.Connect(words);
-        var report = await book.DeleteAggregatesAsync(streams, tenant, isDryRun: true, cancellationToken).ConfigureAwait(false);
+        var report = await book.DeleteAggregatesAsync(streams, tenant, isDryRun: true, force, cancellationToken).ConfigureAwait(false);
         await LineWriter.WriteLinesAsync(output, (report ?? "").Split('\n')).ConfigureAwait(false);
         if (words.GetValue(_dryRun))
         {
@@ -49,7 +51,7 @@ internal sealed class DeleteAggregatesCommand(NodePlace node)
         }
         await _confirmation.RequireAsync(words, "The deletion", "This cannot be undone. Type 'delete' to confirm:", "delete")
             .ConfigureAwait(false);
-        await book.DeleteAggregatesAsync(streams, tenant, isDryRun: false, cancellationToken).ConfigureAwait(false);
+        await book.DeleteAggregatesAsync(streams, tenant, isDryRun: false, force, cancellationToken).ConfigureAwait(false);
         return await s_progress.FollowAsync(book.DeletionProgressAsync, output, cancellationToken).ConfigureAwait(false);
     }
 }

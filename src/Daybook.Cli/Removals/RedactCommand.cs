@@ -7,8 +7,7 @@ namespace Daybook.Cli.Removals;
 /// <summary><c>daybook redact</c>: replaces fields of stored events.</summary>
 internal sealed class RedactCommand(NodePlace node)
 {
-    private static readonly ProgressPrinter s_progress =
-        new("redaction", "Redacting", "Earlier backups and read models still have the old values.");
+    private static readonly ProgressPrinter s_progress = new("redaction", "Redacting", "Earlier backups still have the old values.");
 
     private readonly Argument<string> _stream = new("stream") { Description = "The stream of the events." };
     private readonly Argument<long[]> _versions = new("version") { Description = "Their versions.", Arity = ArgumentArity.OneOrMore };
@@ -30,6 +29,8 @@ internal sealed class RedactCommand(NodePlace node)
     {
         Description = "Also replace the matches that the dry run lists as doubtful. This is not possible afterwards.",
     };
+    private readonly Option<bool> _certainOnly = new("--exclude-doubtful") { Description = "Leave the doubtful matches as they are." };
+    private readonly Option<bool> _force = ForceOption.Create();
     private readonly Confirmation _confirmation = new();
 
     /// <param name="variable">Looks up an environment variable.</param>
@@ -40,7 +41,7 @@ internal sealed class RedactCommand(NodePlace node)
         var command = new Command("redact",
             "Replace fields of stored events, and remove their old values from the book for good. Exits with 1 if that is stuck.")
         {
-            _stream, _versions, _fields, _reason, _tenant, _dryRun, _doubtful, _confirmation.Option,
+            _stream, _versions, _fields, _reason, _tenant, _dryRun, _doubtful, _certainOnly, _force, _confirmation.Option,
         };
         node.AddTo(command);
         command.SetAction(RunAsync);
@@ -53,7 +54,7 @@ internal sealed class RedactCommand(NodePlace node)
         var request = new RedactionRequest(new StreamId(words.GetRequiredValue(_stream)), words.GetRequiredValue(_versions),
             Array.ConvertAll(words.GetRequiredValue(_fields), FieldOf), words.GetRequiredValue(_reason))
         {
-            IncludeDoubtful = words.GetValue(_doubtful),
+            IncludeDoubtful = words.GetValue(_doubtful), ExcludeDoubtful = words.GetValue(_certainOnly), Force = words.GetValue(_force),
         };
         await using var book = node.Connect(words);
         var report = await book.RedactAsync(request, tenant, isDryRun: true, cancellationToken).ConfigureAwait(false);
@@ -63,7 +64,7 @@ internal sealed class RedactCommand(NodePlace node)
             await output.WriteLineAsync("This was a dry run. Nothing was changed.").ConfigureAwait(false);
             return 0;
         }
-        if (report is not null)
+        if (report is not null || request.Force)
         {
             await _confirmation.RequireAsync(words, "The redaction", "This cannot be undone. Type 'redact' to confirm:", "redact")
                 .ConfigureAwait(false);

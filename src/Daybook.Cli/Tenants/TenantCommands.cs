@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
+using Daybook.Cli.Removals;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Core.Operations;
@@ -45,12 +46,20 @@ internal static class TenantCommands
         var confirmation = new Confirmation();
         var delete = new Command("delete", "Delete all data of a tenant, and close its name for good. Exits with 1 if a step is stuck.");
         delete.Options.Add(confirmation.Option);
-        return Changing(delete, node, (words, tenant) => confirmation.RequireAsync(words, $"The deletion of tenant '{tenant}'",
-            $"This permanently deletes all events, documents, timers, dead letters and keys of '{tenant}'. Type its name to confirm:",
-            tenant));
+        var force = ForceOption.Create();
+        delete.Options.Add(force);
+        return Changing(delete, node, async (book, words, tenant, token) =>
+        {
+            await confirmation.RequireAsync(words, $"The deletion of tenant '{tenant}'",
+                $"This permanently deletes all events, documents, timers, dead letters and keys of '{tenant}'. Type its name to confirm:",
+                tenant).ConfigureAwait(false);
+            if (await book.DeleteTenantAsync(tenant, words.GetValue(force), token).ConfigureAwait(false) is { } report)
+                await LineWriter.WriteLinesAsync(words.InvocationConfiguration.Output, report.Split('\n')).ConfigureAwait(false);
+        });
     }
 
-    private static Command Changing(Command command, NodePlace node, Func<ParseResult, string, Task>? confirm = null)
+    private static Command Changing(
+        Command command, NodePlace node, Func<BookOperations, ParseResult, string, CancellationToken, Task>? start = null)
     {
         var argument = new Argument<string>("tenant") { Description = "The name of the tenant." };
         command.Arguments.Add(argument);
@@ -58,8 +67,7 @@ internal static class TenantCommands
         {
             var tenant = words.GetRequiredValue(argument);
             await ListAsync(book, tenant, token).ConfigureAwait(false); // a wrong name fails before anything is asked
-            await (confirm?.Invoke(words, tenant) ?? Task.CompletedTask).ConfigureAwait(false);
-            await book.ChangeTenantAsync(command.Name, tenant, token).ConfigureAwait(false);
+            await (start?.Invoke(book, words, tenant, token) ?? book.ChangeTenantAsync(command.Name, tenant, token)).ConfigureAwait(false);
             return await FollowAsync(book, tenant, words.InvocationConfiguration.Output, token).ConfigureAwait(false);
         });
     }

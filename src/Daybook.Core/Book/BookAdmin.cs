@@ -135,7 +135,7 @@ public sealed class BookAdmin
     /// </summary>
     /// <remarks>
     /// It reads all events of the book, and leaves out forgotten subjects. It writes nothing. If their keys are lost for good, pass each to
-    /// <see cref="IPersonalData.ForgetAsync"/>.
+    /// <see cref="IPersonalData.ForgetAsync(StreamId, CancellationToken)"/>.
     /// </remarks>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>The subjects, ordered by name.</returns>

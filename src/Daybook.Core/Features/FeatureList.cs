@@ -18,6 +18,7 @@ internal static class FeatureList
         new ModelOnlyFeature(() => new UniqueValuesFeature()),
         new RemovalFeature(),
         new RedactionFeature { Needs = [typeof(RemovalFeature)] },
+        new ForgettingFeature { Needs = [typeof(RemovalFeature), typeof(RedactionFeature)] },
         new OffboardingFeature { Needs = [typeof(RemovalFeature)] },
         new DeletionFeature { Needs = [typeof(RemovalFeature)] },
         new RetentionFeature(),

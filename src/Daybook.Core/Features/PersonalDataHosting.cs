@@ -12,7 +12,7 @@ internal sealed partial class PersonalDataHosting : BookFeature
     public override void Attach(Book book, FeatureParts parts)
     {
         var engine = book.Engine;
-        parts.Services.Add<IPersonalData>(new BookPersonalData(book.Checked, book.Client.Streams, book, engine.Router));
+        parts.Services.Add<IPersonalData>(new BookPersonalData(book.Checked, book.Client.Streams, parts.Services.Get<IForgetting>));
         ForgottenSubjects.Start(parts.Jobs, book.Checked, engine.Router);
         var (logger, logged) = (book.Checked.Logger, new ConcurrentDictionary<string, bool>(StringComparer.Ordinal));
         book.Checked.Models.Now.Codec.Personal.Keys?.OnManySubjects = category =>

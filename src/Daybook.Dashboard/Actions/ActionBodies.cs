@@ -25,13 +25,14 @@ internal sealed record Truncation(int Partition, long Before);
 /// <param name="IncludeDoubtful">Whether doubtful matches are replaced too.</param>
 internal sealed record Redaction(
     string Stream, long[] Versions, RedactedField[] Fields, string Reason, string? Tenant = null, bool DryRun = false,
-    bool IncludeDoubtful = false);
+    bool IncludeDoubtful = false, bool ExcludeDoubtful = false, bool Force = false);
 
 /// <summary>Which aggregates are to be deleted for good.</summary>
 /// <param name="Streams">Their streams.</param>
 /// <param name="Tenant">The tenant whose plain keys they have; null for stored names.</param>
 /// <param name="DryRun">Whether to report only.</param>
-internal sealed record Deletion(string[]? Streams, string? Tenant = null, bool DryRun = false);
+/// <param name="Force">Whether to proceed past stopped consumers and unreachable read models.</param>
+internal sealed record Deletion(string[]? Streams, string? Tenant = null, bool DryRun = false, bool Force = false);
 
 /// <summary>Which projection is to be built anew.</summary>
 /// <param name="Projection">Its name.</param>
@@ -58,7 +59,8 @@ internal sealed record Letter(string Reaction, string Stream, long Version);
 
 /// <summary>Which tenant is to be suspended, resumed or deleted.</summary>
 /// <param name="Tenant">Its name.</param>
-internal sealed record TenantChange(string Tenant);
+/// <param name="Force">Whether a deletion proceeds past stopped consumers and unreachable read models.</param>
+internal sealed record TenantChange(string Tenant, bool Force = false);
 
 /// <summary>Which projection, reaction or outlet is to be paused or resumed.</summary>
 /// <param name="Name">Its name, with the prefix <c>reaction:</c> for a reaction or outlet.</param>

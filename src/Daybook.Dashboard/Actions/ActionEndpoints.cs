@@ -44,8 +44,11 @@ internal sealed class ActionEndpoints(HostedOperations book)
         routes.MapWithResult<Truncation>("truncate", Risk.Irreversible, TruncateAsync);
         routes.MapWithResult<Redaction>("redact", Risk.Irreversible, RedactAsync);
         routes.MapWithResult<Deletion>("delete-aggregates", Risk.Irreversible, DeleteAsync);
-        foreach (var (verb, risk) in new[] { ("suspend", Risk.Routine), ("resume", Risk.Routine), ("delete", Risk.Irreversible) })
-            routes.Map<TenantChange>($"{verb}-tenant", risk, (user, body, token) => book.ChangeTenantAsync(user, verb, body.Tenant, token));
+        routes.MapWithResult<TenantChange>("delete-tenant", Risk.Irreversible, async (user, body, token) =>
+            new ActionResult((await book.DeleteTenantAsync(user, body.Tenant, body.Force, token).ConfigureAwait(false)).ToString()));
+        foreach (var verb in new[] { "suspend", "resume" })
+            routes.Map<TenantChange>(
+                $"{verb}-tenant", Risk.Routine, (user, body, token) => book.ChangeTenantAsync(user, verb, body.Tenant, token));
     }
 
     private async Task<ActionResult> RewindAsync(string user, RewindOrder body, CancellationToken cancellationToken)
@@ -79,7 +82,7 @@ internal sealed class ActionEndpoints(HostedOperations book)
     {
         var request = new RedactionRequest(new StreamId(body.Stream), body.Versions, body.Fields, body.Reason)
         {
-            User = user, IncludeDoubtful = body.IncludeDoubtful,
+            User = user, IncludeDoubtful = body.IncludeDoubtful, ExcludeDoubtful = body.ExcludeDoubtful, Force = body.Force,
         };
         var report = await book.RedactAsync(request, body.Tenant, body.DryRun, cancellationToken).ConfigureAwait(false);
         return new ActionResult(report.Streams.Count == 0 ? null : report.ToString());
@@ -87,7 +90,7 @@ internal sealed class ActionEndpoints(HostedOperations book)
 
     private async Task<ActionResult> DeleteAsync(string user, Deletion body, CancellationToken cancellationToken)
     {
-        var report = await book.DeleteAggregatesAsync(user, body.Streams ?? [], body.Tenant, body.DryRun, cancellationToken)
+        var report = await book.DeleteAggregatesAsync(user, body.Streams ?? [], body.Tenant, body.DryRun, body.Force, cancellationToken)
             .ConfigureAwait(false);
         return new ActionResult(report.ToString());
     }

@@ -34,6 +34,7 @@ function askToRedact(stream, version) {
   async function send(dryRun) {
     const body = JSON.stringify({
       stream, versions: [version], fields: fieldsOf(fields.value), reason: reason.value, dryRun, includeDoubtful: doubtful.checked,
+      excludeDoubtful: !doubtful.checked, // the button is enabled only after the dry run has listed them
     });
     act.disabled = preview.disabled = fields.disabled = reason.disabled = doubtful.disabled = true;
     text(problem, '');
@@ -44,7 +45,7 @@ function askToRedact(stream, version) {
       hasStarted = !dryRun;
       if (hasStarted) {
         text(cancel, 'Close');
-        await followRemoval(status, 'redaction', 'Redacting', 'The redaction is complete. Earlier backups and read models still have the old values.');
+        await followRemoval(status, 'redaction', 'Redacting', 'The redaction is complete. Earlier backups still have the old values.');
       }
     } catch (error) {
       text(problem, error.message);

@@ -48,6 +48,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <summary>Opens readers by transaction.</summary>
     public required TransactionReaders Transactions { get; init; }
 
+    public required NamedSubscriptions Subscriptions { get; init; }
+
     public required WaitedReplies Replies { get; init; }
 
     public required Scheduler Scheduler { get; init; }
@@ -89,6 +91,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry)
         {
             Transactions = transactions, Time = time, Scheduler = scheduler, Options = options, Replies = replies,
+            Subscriptions = subscriptions,
         };
     }
 

@@ -73,10 +73,14 @@ internal sealed partial class LocalBookHost(
     public override async ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken) =>
         (await OpenedAsync(cancellationToken).ConfigureAwait(false)).Client;
 
-    public async ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default)
+    public ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default) =>
+        ForgetAsync(subject, new RemovalOptions(), cancellationToken);
+
+    public async ValueTask<ForgottenSubject> ForgetAsync(
+        StreamId subject, RemovalOptions options, CancellationToken cancellationToken = default)
     {
         var book = await OpenedAsync(cancellationToken).ConfigureAwait(false);
-        return await book.PersonalData.ForgetAsync(subject, cancellationToken).ConfigureAwait(false);
+        return await book.PersonalData.ForgetAsync(subject, options, cancellationToken).ConfigureAwait(false);
     }
 
     public async IAsyncEnumerable<PersonalEvent> EventsOfAsync(

@@ -36,6 +36,8 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
 
     bool IEventDecoder.IsDeleted(RecordedEvent recorded) => models.Tenants.IsDeleted(recorded.Stream);
 
+    int IEventDecoder.Erasures => models.Erasures;
+
     bool IEventDecoder.HasDeletedTenants => models.Tenants.IsAnyDeleted;
 
     bool IEventDecoder.Applies(TenantDeleted notice) => models.Tenants.IsDeleted(notice.Tenant);

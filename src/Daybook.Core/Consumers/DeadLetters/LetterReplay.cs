@@ -20,9 +20,12 @@ internal sealed class LetterReplay(LetterContext context, LetterIndex index, Let
         if (RefusalAfter(letter.Unfinished) is { } refusal)
             return Failed(recorded, refusal);
         var attempt = letter.Attempts + (letter.Unfinished?.Count ?? 0) + 1;
+        var erasures = context.Decoder.Erasures;
         if (await AttemptAsync(letter, () => target.DeliverAsync(recorded, attempt, cancellationToken)).ConfigureAwait(false) is { } error)
         {
             var failure = context.FailureOf(recorded, attempt, error);
+            if (erasures != context.Decoder.Erasures)
+                failure = failure with { Error = ErasedErrors.Text };
             var result = Failed(recorded, failure.Error);
             await store.RecordFailureAsync(key, failure, CancellationToken.None).ConfigureAwait(false);
             return result;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -63,27 +62,6 @@ internal sealed class LocalDeadLetters : IDeadLetters
             await UseAsync(entry.Key, letters => letters.DeleteAsync(entry, token), token).ConfigureAwait(false);
             _context.Logger.LetterDropped(reaction, stream, version);
             return true;
-        }, cancellationToken);
-
-    /// <summary>Deletes a tenant's letters in a partition, including replayed ones, those of subscriptions, and parts that have no
-    /// letter.</summary>
-    public ValueTask DeleteAllAsync(PartitionId partition, TenantScope scope, CancellationToken cancellationToken) =>
-        Index.UseAsync(partition, async letters =>
-        {
-            var (all, own) = (await letters.Store.ListAsync(cancellationToken).ConfigureAwait(false), scope.SubscriptionPrefix);
-            foreach (var entry in all.Where(entry => entry.Key.PartitionIn(_context.Router.Map) == partition))
-            {
-                if (entry.Key.Reaction.StartsWith(LetterKey.OfSubscription(own), StringComparison.Ordinal)
-                    || await letters.Store.ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false) is not { } letter
-                    || scope.Contains(letter.ToStreamId())
-                    || (EngineEvents.IsPartitionStream(letter.ToStreamId()) && await IsAboutAsync(letters.Store, entry.Key, letter)
-                        .ConfigureAwait(false)))
-                    await letters.DeleteAsync(entry, cancellationToken).ConfigureAwait(false);
-            }
-
-            // A notice such as DataSubjectForgotten names the tenant only in its metadata.
-            async Task<bool> IsAboutAsync(LetterStore store, LetterKey key, LetterRecord letter) =>
-                (await store.ReadEventAsync(key, letter, cancellationToken).ConfigureAwait(false)).Metadata.Tenant == scope.Tenant;
         }, cancellationToken);
 
     /// <summary>Runs an operator's action on the owner of the letter's partition, and no other action on that letter meanwhile.</summary>

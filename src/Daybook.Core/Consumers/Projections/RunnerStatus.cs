@@ -198,7 +198,8 @@ internal sealed class RunnerStatus
             State = now.State,
             Checkpoint = now.Checkpoint,
             Head = _feed.Head,
-            Error = isClosed ? "the host was stopped" : now.State == ProjectionState.Paused ? _setup.Pause : worst?.Text,
+            Error = isClosed ? "the host was stopped" : now.State == ProjectionState.Paused ? _setup.Pause
+                : worst?.TextNow(_setup.Context.Decoder),
             Code = isClosed ? ErrorCode.Closed : (worst?.Error as DaybookException)?.Code,
             ParkedAt = now.State == ProjectionState.Parked ? worst!.Recorded : null,
             RetryingAt = now.State == ProjectionState.Retrying ? worst!.Recorded : null,

@@ -107,6 +107,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
         try
         {
             delivery.Attempts++;
+            delivery.Erasures = run.Context.Decoder.Erasures;
             if (_attempts?.IsWatched(delivery) == true)
                 await _attempts.WatchAsync(projected.Recorded, delivery, CallAsync).ConfigureAwait(false);
             else
@@ -131,6 +132,8 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
 
     private async ValueTask GiveUpAsync(RecordedEvent recorded, Delivery delivery, Exception error)
     {
+        if (delivery.Attempts > 0 && delivery.Erasures != run.Context.Decoder.Erasures && !delivery.HasCrashed)
+            error = new DaybookException(ErrorCode.HandlerFailed, ErasedErrors.Text);
         if (policy.Then == GiveUp.Park)
         {
             throw new PoisonEventException(run.Effect.Id.Name, recorded, !caller.IsTransient(error) ? error

@@ -34,6 +34,9 @@ internal sealed class Delivery
     /// <summary>The error that made the reaction give up, while the dead letter is not stored yet.</summary>
     public Exception? GaveUpWith { get; set; }
 
+    /// <summary>The decoder's count of erasures when the last attempt began.</summary>
+    public int Erasures { get; set; }
+
     public CommandAttempts? Commands { get; set; }
 
     /// <summary>The time since the first attempt.</summary>

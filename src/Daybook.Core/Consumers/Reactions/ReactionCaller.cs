@@ -64,7 +64,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     private async ValueTask AttemptAsync(
         ProjectedEvent projected, Delivery delivery, ReactionContext context, IReactingBook book, CancellationToken cancellationToken)
     {
-        using var current = CurrentReaction.Enter(context);
+        using var current = CurrentReaction.Enter(context, name, projected.Recorded);
         try
         {
             await ConsumerThreads.CallAsync(scheduler, () => ReactAsync(context, book, cancellationToken)).ConfigureAwait(false);

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Rpc;
 using Daybook.Jobs;
 using Daybook.Scheduling;
@@ -10,6 +12,16 @@ namespace Daybook.Core.Consumers;
 internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, IPartitionClient partitions, Scheduler scheduler,
     TimeProvider time)
 {
+    private readonly ConcurrentDictionary<string, (string Name, EventFilter? Filter, Handover Handover)> _subscribers = new();
+
+    /// <summary>The events that the loops of this process are handling, with their stored names.</summary>
+    public IEnumerable<(string Name, RecordedEvent Event)> InHand =>
+        from each in _subscribers.Values
+        let recorded = each.Handover.InHand?.Given?.Recorded
+        where recorded is not null
+        let scope = each.Filter?.Tenant is { } tenant ? TenantScope.Named(tenant) : default
+        select (each.Name, recorded with { Stream = scope.Stored(recorded.Stream) });
+
     /// <inheritdoc cref="SubscriptionContext.IsObserved"/>
     public bool IsObserved { get; init; }
 
@@ -42,16 +54,24 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         var subscriber = await Subscriber.JoinAsync(context, selection, first, cancellationToken).ConfigureAwait(false);
         await using var disposing = subscriber.ConfigureAwait(false);
         var recorder = new AttemptRecorder(context);
-        while (true)
+        _subscribers[member] = (name, filter, handover);
+        try
         {
-            var delivery = await handover.NextAsync(feeds.Closing, cancellationToken).ConfigureAwait(false);
-            if (recorder.IsNeeded && !await recorder.TryRecordAsync(delivery, cancellationToken).ConfigureAwait(false))
-                continue;
-            if (!await handover.MayDeliverAsync(cancellationToken).ConfigureAwait(false))
-                continue;
-            if (!handover.IsEarlyCopy(feeds.Map.Count))
-                yield return delivery;
-            handover.Settle(); // the loop has asked for the next one
+            while (true)
+            {
+                var delivery = await handover.NextAsync(feeds.Closing, cancellationToken).ConfigureAwait(false);
+                if (recorder.IsNeeded && !await recorder.TryRecordAsync(delivery, cancellationToken).ConfigureAwait(false))
+                    continue;
+                if (!await handover.MayDeliverAsync(cancellationToken).ConfigureAwait(false))
+                    continue;
+                if (!handover.IsEarlyCopy(feeds.Map.Count))
+                    yield return delivery;
+                handover.Settle(); // the loop has asked for the next one
+            }
+        }
+        finally
+        {
+            _subscribers.TryRemove(member, out _);
         }
     }
 

@@ -24,6 +24,9 @@ internal sealed class Run(HeldPartition held, IReadOnlyList<BookEvent> events, i
 
     public bool IsReplay => isReplay;
 
+    /// <summary>The last event that the loop was given.</summary>
+    public DeliveredEvent? Given => _given;
+
     /// <summary>The place of its next event in the book's order. A replay comes first.</summary>
     public (SequenceNumber Number, int Partition) Place => isReplay ? default : (events[Next].Recorded.Sequence, held.Partition.Value);
 

@@ -11,12 +11,14 @@ internal static class KeptOutcome
     public static void Write(RecordEncoder encoder, in RecordCursor cursor, EntryFeatures features)
     {
         var record = cursor.Read();
-        encoder.WriteByte(EntryFormat.Least(features).Number);
+        using var header = record.IsAccepted && record.Groups.Left > 0 ? WithSources(record) : null;
+        encoder.WriteByte(EntryFormat.Least(features | (header?.Features ?? default)).Number);
         encoder.WriteByte((byte)cursor.Kind);
         if (record.Step == TransactionStep.Decided)
             RecordBodies.BeginDecision(encoder, record.Transaction, []);
         if (record.IsAccepted)
-            EventsRecord.Write(encoder, record.Command, record.ResultVersion, groups: 0);
+            EventsRecord.Write(
+                encoder, header is null ? record.Command : EventsRecord.CommandOf(header.WrittenSpan), record.ResultVersion, groups: 0);
         else
             encoder.WriteRaw(cursor.Body);
     }
@@ -28,4 +30,19 @@ internal static class KeptOutcome
     public static ReadOnlySpan<byte> BodyOf(ReadOnlySpan<byte> value) => value[2..];
 
     public static JournalRecord Read(ReadOnlySpan<byte> value) => new(KindOf(value), BodyOf(value));
+
+    /// <summary>Without its events, a result needs the <see cref="ResultSources"/> so that a deletion can find it.</summary>
+    /// <returns>Null if the header stays as it is.</returns>
+    private static RecordEncoder? WithSources(in JournalRecord record)
+    {
+        if (record.Command.Result() is not { } result || record.Command.Sources is not null)
+            return null;
+        var sources = "";
+        for (var groups = record.Groups; groups.Left > 0;)
+            sources += ResultSources.TextOf(groups.Next().Stream);
+        var decoder = new RecordDecoder(record.Command.Bytes);
+        var header = new RecordEncoder();
+        (CommandHeader.Read(ref decoder) with { Result = result, Sources = sources }).Write(header);
+        return header;
+    }
 }

@@ -15,6 +15,9 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
     /// <summary>The <see cref="RequestReceipt.Text"/> of its HTTP request, which may be encrypted; null for none. Level 0.5.0.</summary>
     public string? Receipt { get; init; }
 
+    /// <summary>The <see cref="ResultSources"/>; null for none.</summary>
+    public string? Sources { get; init; }
+
     /// <summary>The header that recorded metadata came from.</summary>
     public static CommandHeader Of(EventMetadata metadata, ulong fingerprint) => new(
         metadata.CommandId, metadata.Time.UtcTicks,
@@ -31,14 +34,14 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
 
     /// <summary>The header of a record, with its time of writing and without its hidden counts.</summary>
     public static CommandHeader Of(RecordedCommand command) =>
-        Of(command.Metadata(), command.Fingerprint).Stamped(command) with { Receipt = command.Receipt };
+        Of(command.Metadata(), command.Fingerprint).Stamped(command) with { Receipt = command.Receipt, Sources = command.Sources };
 
     public static CommandHeader Read(ref RecordDecoder decoder)
     {
         var command = RecordedCommand.Read(ref decoder);
         var metadata = command.Metadata();
         var header = Of(metadata, command.Fingerprint).Stamped(command).WithEventCount(metadata.Size.Events)
-            with { Receipt = command.Receipt };
+            with { Receipt = command.Receipt, Sources = command.Sources };
         return command.CausedAt is var cause and not 0 ? header with { Options = header.Options with { CausedAt = cause } } : header;
     }
 
@@ -63,7 +66,7 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
             | (Options.Tenant is null ? HeaderFields.None : HeaderFields.Tenant)
             | (Options.TraceParent is null ? HeaderFields.None : HeaderFields.Trace)
             | (Fingerprint == 0 ? HeaderFields.None : HeaderFields.Fingerprint)
-            | (CustomHeaders.AreIn(Options) || Receipt is not null ? HeaderFields.Custom : HeaderFields.None)
+            | (CustomHeaders.AreIn(Options) || Receipt is not null || Sources is not null ? HeaderFields.Custom : HeaderFields.None)
             | (Result is null ? HeaderFields.None : HeaderFields.Attributes);
         encoder.WriteByte((byte)fields);
         if (Fingerprint != 0)
@@ -75,7 +78,7 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
         WriteOptional(encoder, Options.Tenant);
         WriteOptional(encoder, Options.TraceParent);
         if ((fields & HeaderFields.Custom) != 0)
-            CustomHeaders.Write(encoder, Options, TimeTicks, Receipt);
+            CustomHeaders.Write(encoder, Options, TimeTicks, Receipt, Sources);
         if (Result is EventData result)
             CommandAttributes.Write(encoder, result);
     }

@@ -54,7 +54,7 @@ internal static class CustomHeaders
     public static bool AreIn(CommandOptions options) =>
         options.Headers is not null || options.User is not null || options.CausedAt != 0 || options.OriginalTime.HasValue;
 
-    public static void Write(RecordEncoder encoder, CommandOptions options, long writtenTicks, string? receipt)
+    public static void Write(RecordEncoder encoder, CommandOptions options, long writtenTicks, string? receipt, string? sources)
     {
         encoder.Require(EntryFeatures.Headers);
         var place = encoder.BeginLength();
@@ -78,9 +78,14 @@ internal static class CustomHeaders
             encoder.WriteText(Receipt);
             encoder.WriteText(receipt);
         }
+        if (sources is not null)
+        {
+            encoder.WriteText(ResultSources.Header);
+            encoder.WriteText(sources);
+        }
         foreach (var (name, value) in options.Headers ?? ImmutableDictionary<string, string>.Empty)
         {
-            if (name is User or Receipt or Written) // an export of an earlier release passes on that of a former import
+            if (name is User or Receipt or Written or ResultSources.Header) // an export of an earlier release passes them on
                 continue;
             encoder.WriteText(name);
             encoder.WriteText(value);
@@ -100,7 +105,7 @@ internal static class CustomHeaders
             headers[decoder.ReadText()] = decoder.ReadText();
         var isHistory = headers.ContainsKey(Written) && headers.Remove(History);
         var hasHidden = headers.Remove(Cause) | headers.Remove(Written) | headers.Remove(Receipt)
-            | headers.Remove(EventCount, out var count);
+            | headers.Remove(ResultSources.Header) | headers.Remove(EventCount, out var count);
         return (hasHidden && headers.Count == 0 ? null : headers,
             int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var events) ? events : 0, isHistory);
     }

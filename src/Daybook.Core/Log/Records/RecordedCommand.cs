@@ -9,9 +9,10 @@ namespace Daybook.Core.Log;
 /// <summary>A <see cref="CommandHeader"/> as it stands in a record; each part is read when it is asked for.</summary>
 internal readonly ref struct RecordedCommand
 {
+    public const int FingerprintAt = FieldsAt + 1;
+
     private const int TimeAt = 16;
     private const int FieldsAt = TimeAt + sizeof(long);
-    private const int FingerprintAt = FieldsAt + 1;
     private readonly ReadOnlySpan<byte> _bytes;
 
     private RecordedCommand(ReadOnlySpan<byte> bytes) => _bytes = bytes;
@@ -45,6 +46,9 @@ internal readonly ref struct RecordedCommand
 
     /// <inheritdoc cref="CommandHeader.Receipt"/>
     public string? Receipt => Header(CustomHeaders.Receipt) is [_, ..] text ? Encoding.UTF8.GetString(text) : null;
+
+    /// <inheritdoc cref="CommandHeader.Sources"/>
+    public string? Sources => Header(ResultSources.Header) is [_, ..] text ? Encoding.UTF8.GetString(text) : null;
 
     /// <summary>Whether it has a correlation id; false for the default value.</summary>
     public bool IsCorrelated => !_bytes.IsEmpty && Has(HeaderFields.Correlation);

@@ -13,10 +13,17 @@ namespace Daybook.Core.Log;
 /// <param name="streams">The aggregates, in a set with the ordinal comparer.</param>
 /// <param name="earlier">The aggregates of other deletions.</param>
 /// <param name="blank">What replaces each of their events. Readers must not see it.</param>
-/// <param name="replace">Returns the replacement of an event in a stream of the engine; null if it has nothing of the aggregates.</param>
-internal sealed class AggregateEditor(HashSet<string> streams, Tombstones earlier, EventData blank, Func<EventData, EventData?> replace)
+/// <param name="replace">Returns the replacement of an event in another stream; null if it has nothing of the aggregates. Only events of
+/// the engine can have any.</param>
+internal sealed class AggregateEditor(
+    HashSet<string> streams, Tombstones earlier, EventData blank, Func<StreamId, EventData, EventData?> replace)
 {
+    private readonly HashSet<ulong> _hashes = [.. streams.Select(stream => ResultSources.HashOf(Encoding.UTF8.GetBytes(stream)))];
     private readonly Func<EventData, EventData?> _toBlank = _ => blank;
+
+    /// <summary>The tenants of the aggregates that are in this partition, with an empty name for none. A result that an earlier release
+    /// has recorded without events does not say whose it is, so theirs are all removed.</summary>
+    public IReadOnlyCollection<string> LocalScopes { get; init; } = [];
 
     /// <summary>Whether a stream, named in UTF-8, is one of the aggregates.</summary>
     public bool Has(ReadOnlySpan<byte> stream)
@@ -74,11 +81,18 @@ internal sealed class AggregateEditor(HashSet<string> streams, Tombstones earlie
         return false;
     }
 
-    /// <summary>What the engine needs of a header: the id, the times, and what finds the command or counts its events.</summary>
-    private static CommandHeader Bare(RecordedCommand command)
+    /// <summary>A header without its result.</summary>
+    private static CommandHeader HeaderOf(RecordedCommand command)
     {
         var decoder = new RecordDecoder(command.Bytes);
         var header = CommandHeader.Read(ref decoder);
+        return command.Metadata().Size.IsHistory ? header with { Options = CustomHeaders.AsHistory(header.Options) } : header;
+    }
+
+    /// <summary>What the engine needs of a header: the id, the times, and what finds the command or counts its events.</summary>
+    private static CommandHeader Bare(RecordedCommand command)
+    {
+        var header = HeaderOf(command);
         var kept = header.Options.Headers?.Where(each => each.Key is TenantScope.Header or CustomHeaders.Chain or CustomHeaders.EventCount
             or RejectionHeaders.Command or RejectionHeaders.Streams).ToDictionary();
         var options = new CommandOptions
@@ -109,22 +123,27 @@ internal sealed class AggregateEditor(HashSet<string> streams, Tombstones earlie
             RecordBodies.WriteRejected(edited, Bare(record.Command), Tombstones.Reason, detail: null);
     }
 
-    /// <summary>A record keeps its metadata and its result only if it has events of other aggregates.</summary>
+    /// <summary>A record keeps its metadata only if it has events of other aggregates, and its result only if that cannot come from a
+    /// deleted one.</summary>
     private void EditGroups(in JournalRecord record, RecordEncoder edited)
     {
         var emptied = 0;
-        var mayChange = false;
+        var losesResult = IsSourceOfResult(record);
+        var mayChange = losesResult;
         for (var groups = record.Groups; groups.Left > 0;)
         {
             var group = groups.Next();
             var isDeleted = IsDeleted(group.Stream);
             emptied += (isDeleted ? !KeepsAny(group) : IsOwnClaim(group)) ? 1 : 0;
-            mayChange |= isDeleted || GroupEdit.IsOfEngine(group);
+            losesResult |= isDeleted;
+            mayChange |= isDeleted || HasEngineEvents(group);
         }
         if (emptied == 0 && !mayChange)
             return;
         if (emptied == record.Groups.Left)
-            BeginBare(record, edited);
+            Begin(record, Bare(record.Command), edited);
+        else if (losesResult && record.Command.Result() is not null)
+            Begin(record, HeaderOf(record.Command) with { Sources = null }, edited);
         else
             GroupEdit.Begin(edited, record, record.Command, record.Groups.Left);
         for (var groups = record.Groups; groups.Left > 0;)
@@ -133,9 +152,23 @@ internal sealed class AggregateEditor(HashSet<string> streams, Tombstones earlie
             if (IsDeleted(group.Stream))
                 GroupEdit.Copy(group, edited, _toBlank, KeptIn(Encoding.UTF8.GetString(group.Stream)));
             else
-                GroupEdit.Copy(group, edited, GroupEdit.IsOfEngine(group) ? replace : null);
+                GroupEdit.Copy(group, edited, HasEngineEvents(group) ? ReplaceIn(RecordDecoder.StreamOf(group.Stream)) : null);
         }
         EventRanks.Write(edited, EventRanks.Of(record.Groups));
+    }
+
+    private static bool HasEngineEvents(in EventGroup group) => GroupEdit.IsOfEngine(group) || group.Events.IndexOf("daybook."u8) >= 0;
+
+    private Func<EventData, EventData?> ReplaceIn(StreamId stream) => stored => replace(stream, stored);
+
+    private bool IsSourceOfResult(in JournalRecord record)
+    {
+        if (!record.IsAccepted)
+            return false;
+        if (record.Command.Header(ResultSources.Header) is [_, ..] sources)
+            return ResultSources.HasAny(sources, _hashes);
+        return record.Groups.Left == 0 && record.Command.Result() is not null
+            && LocalScopes.Contains(Encoding.UTF8.GetString(record.Command.Header(TenantScope.Header)));
     }
 
     private bool KeepsAny(in EventGroup group)
@@ -156,10 +189,10 @@ internal sealed class AggregateEditor(HashSet<string> streams, Tombstones earlie
         ? TagCopies.RepresentedBy(stream, tags).Exists(other => !IsDeleted(other))
         : !streams.Contains(stream);
 
-    private static void BeginBare(in JournalRecord record, RecordEncoder edited)
+    private static void Begin(in JournalRecord record, CommandHeader replacement, RecordEncoder edited)
     {
         using var header = new RecordEncoder();
-        Bare(record.Command).Write(header);
+        replacement.Write(header);
         edited.Require(header.Features);
         GroupEdit.Begin(edited, record, EventsRecord.CommandOf(header.WrittenSpan), record.Groups.Left);
     }

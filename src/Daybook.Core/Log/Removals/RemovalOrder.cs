@@ -20,6 +20,10 @@ internal sealed record RemovalOrder(string Id, string Kind, string Content)
     /// <summary>The id of the book in which it was placed.</summary>
     public Guid Book { get; init; }
 
+    /// <inheritdoc cref="RemovalOptions.Force"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Force { get; init; }
+
     /// <summary>Whether it is small enough for a coordination record.</summary>
     public bool Fits() =>
         JsonSerializer.SerializeToUtf8Bytes(this, RemovalJson.Default.RemovalOrder).Length <= CoordinationKey.MaxValueBytes;

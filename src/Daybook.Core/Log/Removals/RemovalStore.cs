@@ -73,15 +73,19 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
     }
 
     /// <summary>Announces and deletes an order that all partitions have finished, and deletes the progress of earlier ones.</summary>
-    public async ValueTask CompleteAsync(RemovalOrder order, Func<Task> waitForReaders, CancellationToken cancellationToken)
+    /// <remarks>Without <c>waitForReaders</c>, the order has changed no record, and is not announced.</remarks>
+    public async ValueTask CompleteAsync(RemovalOrder order, Func<Task>? waitForReaders, CancellationToken cancellationToken)
     {
         var record = await coordinator.ReadAsync(KeyOf(order.Id), cancellationToken).ConfigureAwait(false);
         if (Parse(record, RemovalJson.Default.RemovalOrder)?.Token == order.Token)
         {
-            var last = await ReadLastAsync(coordinator, cancellationToken).ConfigureAwait(false);
-            var token = Encoding.ASCII.GetBytes(order.Token.ToString());
-            await coordinator.TryPutAsync(BookKeys.LastRemoval, token, last?.Version, cancellationToken).ConfigureAwait(false);
-            await waitForReaders().ConfigureAwait(false);
+            if (waitForReaders is not null)
+            {
+                var last = await ReadLastAsync(coordinator, cancellationToken).ConfigureAwait(false);
+                var token = Encoding.ASCII.GetBytes(order.Token.ToString());
+                await coordinator.TryPutAsync(BookKeys.LastRemoval, token, last?.Version, cancellationToken).ConfigureAwait(false);
+                await waitForReaders().ConfigureAwait(false);
+            }
             await DeleteAsync(record!, cancellationToken).ConfigureAwait(false);
         }
         var keys = await coordinator.ListAsync(BookKeys.RemovalProgress, cancellationToken).ConfigureAwait(false);

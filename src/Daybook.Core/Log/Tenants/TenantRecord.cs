@@ -22,6 +22,9 @@ internal sealed record TenantRecord(int Format, DateTimeOffset Since)
     /// <inheritdoc cref="TenantStatus.Error"/>
     public string? Error { get; init; }
 
+    /// <inheritdoc cref="RemovalOptions.Force"/>
+    public bool Force { get; init; }
+
     [JsonIgnore]
     public string Tenant { get; init; } = "";
 

@@ -7,6 +7,7 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     private volatile BookModel _now = first;
     private volatile BookNaming? _naming;
     private int _removals;
+    private int _erasures;
 
     public UnknownNames UnknownNames => LazyInitializer.EnsureInitialized(ref field, () => new(Objects));
 
@@ -30,6 +31,9 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
 
     /// <summary>Changes when this process learns that stored events were redacted or deleted.</summary>
     public int Removals => Volatile.Read(ref _removals);
+
+    /// <summary>Changes when data was erased without a restart of the consumers, whose earlier errors may quote it.</summary>
+    public int Erasures => Volatile.Read(ref _erasures);
 
     public BookModel Now
     {
@@ -64,6 +68,8 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     public bool MayChange { get; set; }
 
     public void NoteRemoval() => Interlocked.Increment(ref _removals);
+
+    public void NoteErasure() => Interlocked.Increment(ref _erasures);
 
     /// <summary>Does something with the present model, whose behaviours and preparations stay usable meanwhile. What fails has no effect;
     /// if the model was replaced before, that may be the reason, and it is done again with the next one.</summary>

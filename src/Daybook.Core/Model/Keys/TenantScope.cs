@@ -108,6 +108,10 @@ internal readonly record struct TenantScope
     /// <summary>The name by which the tenant knows a stream. That of a stream of the engine does not change.</summary>
     public StreamId Local(StreamId stream) => _prefix is null || !Contains(stream) ? stream : new StreamId(Local(stream.Value));
 
+    /// <summary>The sentences of a report, with the names that the tenant uses.</summary>
+    public IReadOnlyList<string> Local(IReadOnlyList<string> sentences) =>
+        _prefix is not { } prefix ? sentences : [.. sentences.Select(sentence => sentence.Replace(prefix, "", StringComparison.Ordinal))];
+
     /// <summary>The inverse of <see cref="Local(StreamId)"/>, for the stream of an event that the tenant has read.</summary>
     public StreamId Stored(StreamId stream) => _prefix is null || EngineEvents.IsPartitionStream(stream) ? stream : Qualify(stream);
 

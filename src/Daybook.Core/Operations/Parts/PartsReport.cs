@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
 
@@ -11,8 +12,28 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
     IReadOnlyList<FailureRow> Failures)
 {
     public static Query<PartsReport> All { get; } = Query.OfRunningBook("api/parts", PartsJson.Default.PartsReport,
-        async (book, _, token) =>
-            new(await SubscriptionsAsync(book, token).ConfigureAwait(false), [.. book.Plugins()], book.Failures.Rows));
+        async (book, _, token) => new(
+            await SubscriptionsAsync(book, token).ConfigureAwait(false), [.. book.Plugins()],
+            await FailuresAsync(book, token).ConfigureAwait(false)));
+
+    private static async Task<FailureRow[]> FailuresAsync(RunningBook book, CancellationToken token)
+    {
+        if (book.Failures.Rows is [])
+            return [];
+        try
+        {
+            if (book.Local?.Features.Services.Find<RemovedWarnings>() is { } local)
+                book.Failures.DropBefore(await local.ReadAsync(token).ConfigureAwait(false));
+            else if ((await book.Watch.LookAsync(token).ConfigureAwait(false)).Report.Partitions
+                .FirstOrDefault(each => each.OwnedBy is not null) is { } served)
+                book.Failures.DropBefore(await book.QueryAsync(new RemovalMarksQuery(served.Partition), token).ConfigureAwait(false));
+        }
+        catch (DaybookException e) when (RpcRequest.IsUnknownKind(e))
+        {
+            // Daybook 0.6.0 leaves no marks.
+        }
+        return book.Failures.Rows;
+    }
 
     private static async Task<IReadOnlyList<SubscriptionRow>> SubscriptionsAsync(RunningBook book, CancellationToken token)
     {
@@ -53,4 +74,5 @@ internal sealed record FailureRow(DateTimeOffset Time, bool IsError, string Mess
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(PartsReport))]
+[JsonSerializable(typeof(string[]))]
 internal sealed partial class PartsJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Operations;
@@ -7,8 +8,12 @@ internal sealed class RecentFailures(TimeProvider time) : ILoggerProvider
 {
     private const int Most = 50;
 
+    /// <summary>The clock of the process that marks a removal may be behind.</summary>
+    private static readonly TimeSpan s_skew = TimeSpan.FromSeconds(5);
+
     private readonly Lock _lock = new();
     private readonly LinkedList<FailureRow> _rows = new();
+    private string[] _marks = [];
 
     /// <summary>They are, the newest first. One that has come several times in a row is there once.</summary>
     public FailureRow[] Rows
@@ -17,6 +22,21 @@ internal sealed class RecentFailures(TimeProvider time) : ILoggerProvider
         {
             lock (_lock)
                 return [.. _rows];
+        }
+    }
+
+    /// <summary>Drops what was logged before each new one of the <see cref="RemovedWarnings"/>' marks.</summary>
+    public void DropBefore(string[] marks)
+    {
+        lock (_lock)
+        {
+            foreach (var mark in marks.Except(_marks))
+            {
+                var ticks = long.Parse(mark.Split('/')[0], CultureInfo.InvariantCulture) + s_skew.Ticks;
+                foreach (var row in _rows.Where(row => row.Time.UtcTicks <= ticks).ToList())
+                    _rows.Remove(row);
+            }
+            _marks = marks;
         }
     }
 

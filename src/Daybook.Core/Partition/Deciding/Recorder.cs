@@ -17,7 +17,7 @@ internal sealed class Recorder(PartitionContext context)
     public Location Events(WriteRequest request, object? result, LockedWrites writes, long resultVersion, long time)
     {
         using var record = Begin(RecordKind.Events);
-        EventsRecord.Write(record.Encoder, HeaderOf(request, time, result), resultVersion, writes.Count);
+        EventsRecord.Write(record.Encoder, HeaderOf(request, time, result, writes.Count), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
@@ -26,7 +26,7 @@ internal sealed class Recorder(PartitionContext context)
     public Location Events(WriteRequest request, object? result, StreamHead head, in StreamWrite write)
     {
         using var record = Begin(RecordKind.Events);
-        EventsRecord.Write(record.Encoder, HeaderOf(request, context.Now, result), write.LastVersion, groups: 1);
+        EventsRecord.Write(record.Encoder, HeaderOf(request, context.Now, result, groups: 1), write.LastVersion, groups: 1);
         WriteGroup(record.Encoder, head, write, request);
         return record.Commit();
     }
@@ -84,7 +84,8 @@ internal sealed class Recorder(PartitionContext context)
     {
         using var record = Begin(RecordKind.Decision);
         RecordBodies.BeginDecision(record.Encoder, id, participants);
-        EventsRecord.Write(record.Encoder, HeaderOf(request, time, result).WithEventCount(events), resultVersion, writes.Count);
+        var header = HeaderOf(request, time, result, writes.Count).WithEventCount(events);
+        EventsRecord.Write(record.Encoder, header, resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
@@ -206,9 +207,14 @@ internal sealed class Recorder(PartitionContext context)
         return RejectionHeaders.Add(header, request.Name, streams);
     }
 
-    private CommandHeader HeaderOf(WriteRequest request, long time, object? result) => ReceiptOf(request) is { } receipt
-        ? request.Header(time, result) with { Receipt = request.SealedReceipt ?? receipt.Text }
-        : request.Header(time, result);
+    /// <summary>A result needs its sources unless the record has events of each of the command's aggregates.</summary>
+    private CommandHeader HeaderOf(WriteRequest request, long time, object? result, int groups)
+    {
+        var header = request.Header(time, result);
+        if (result is not null && groups < (request.All?.Length ?? 1))
+            header = header with { Sources = ResultSources.TextOf((request.All ?? [request.First]).Select(target => target.Stream)) };
+        return ReceiptOf(request) is { } receipt ? header with { Receipt = request.SealedReceipt ?? receipt.Text } : header;
+    }
 
     /// <summary>What may be recorded of a receipt without encryption.</summary>
     private RequestReceipt? ReceiptOf(WriteRequest request) =>

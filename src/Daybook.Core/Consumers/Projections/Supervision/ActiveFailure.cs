@@ -26,6 +26,9 @@ internal sealed record ActiveFailure(
     /// <summary>The timestamp of the first of them.</summary>
     public required long Since { get; init; }
 
+    /// <summary>The <see cref="IEventDecoder.Erasures"/> when it happened.</summary>
+    public int Erasures { get; init; }
+
     public required TimeSpan Delay { get; init; }
 
     public bool IsOfRunner => Activity == ActiveFailures.Runner;
@@ -37,6 +40,9 @@ internal sealed record ActiveFailure(
 
     /// <summary>Guarded by the lock of <see cref="ActiveFailures"/>.</summary>
     public Resumption Resumption { get; set; }
+
+    /// <summary>The <see cref="Text"/>, unless it is about an event and may quote what was erased since.</summary>
+    public string TextNow(IEventDecoder decoder) => Recorded is null || Erasures == decoder.Erasures ? Text : ErasedErrors.Text;
 
     /// <returns>Null if the error is about no single event.</returns>
     public static RecordedEvent? EventOf(Exception error) =>

@@ -163,6 +163,7 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
         {
             Number = ++_number,
             Count = (all, unknown),
+            Erasures = run.Context.Decoder.Erasures,
             Since = before?.Since ?? run.Context.Time.GetTimestamp(),
             Spot = before?.Spot,
             Delay = state != ProjectionState.Retrying ? Timeout.InfiniteTimeSpan

@@ -6,6 +6,10 @@ internal sealed class AmbientPersonalData(ITenantHost host) : IPersonalData
     public ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default) =>
         For(subject).ForgetAsync(subject, cancellationToken);
 
+    public ValueTask<ForgottenSubject> ForgetAsync(
+        StreamId subject, RemovalOptions options, CancellationToken cancellationToken = default) =>
+        For(subject).ForgetAsync(subject, options, cancellationToken);
+
     public IAsyncEnumerable<PersonalEvent> EventsOfAsync(StreamId subject, CancellationToken cancellationToken = default) =>
         For(subject).EventsOfAsync(subject, cancellationToken);
 

@@ -7,31 +7,61 @@ namespace Daybook.Core.Features;
 internal sealed class DeletedContent
 {
     private readonly HashSet<string> _streams;
+    private readonly BookModel _model;
     private readonly EventCodec _codec;
 
-    public DeletedContent(IEnumerable<string> streams, CurrentModel models)
+    /// <param name="streams">The aggregates.</param>
+    /// <param name="models">The book's model.</param>
+    /// <param name="local">Those of them that are in the partition that is edited.</param>
+    public DeletedContent(IEnumerable<string> streams, CurrentModel models, IEnumerable<string> local)
     {
         _streams = new(streams, StringComparer.Ordinal);
-        _codec = models.Now.Codec;
-        Editor = new AggregateEditor(_streams, models.Tombstones, _codec.Encode(new EventDeleted()), Replace);
+        _model = models.Now;
+        _codec = _model.Codec;
+        Editor = new AggregateEditor(_streams, models.Tombstones, _codec.Encode(new EventDeleted()), Replace)
+        {
+            LocalScopes = local.Select(stream => _codec.Reserved.ScopeOf(new StreamId(stream)).Tenant ?? "").ToHashSet(),
+        };
     }
 
     public AggregateEditor Editor { get; }
 
     public bool Has(string stream) => _streams.Contains(stream);
 
-    private EventData? Replace(EventData stored) => stored.Type switch
+    /// <summary>Whether the command of a timer needs one of the aggregates, and so could only be rejected.</summary>
+    public bool IsFor(StoredCommand command) =>
+        IsFor(command.Type, command.Body, command.Scope() is { } tenant ? TenantScope.Named(tenant) : default);
+
+    private bool IsFor(string type, byte[] body, TenantScope scope) =>
+        TimerTargets.NeededBy(_model, type, body, scope).Any(stream => Has(stream.Value));
+
+    /// <summary>A timer replaces the earlier one of its name, and so does the cancellation that takes its place.</summary>
+    private EventData? Replace(StreamId stream, EventData stored) => stored.Type switch
     {
         EngineEvents.Redacted when Read(stored) is EventRedacted e && Has(e.Stream) =>
             _codec.Encode(new AggregateDeleted(e.Stream, User: null, e.At)),
-        EngineEvents.TimerRedacted when Read(stored) is TimerRedacted e && IsOwn(e.Timer, e.Command) =>
+        EngineEvents.Scheduled when Read(stored) is CommandScheduled e && IsFor(e.Command, e.Body, _codec.Reserved.ScopeOf(stream)) =>
+            _codec.Encode(new CancelledCommand(e.Name)),
+        EngineEvents.Adopted when Read(stored) is TimerAdopted e && IsFor(e.Command) => _codec.Encode(new EventDeleted()),
+        EngineEvents.TimerRedacted when Read(stored) is TimerRedacted e && (IsOwn(e.Timer, e.Command) || IsFor(e.Command)) =>
             _codec.Encode(new TimersEnded([e.Timer])),
-        EngineEvents.Ended when Read(stored) is TimersEnded { Timers: [var timer], Failed: { } failed } ended && IsOwn(timer, failed) =>
-            _codec.Encode(ended with { Failed = null }),
+        EngineEvents.Ended when Read(stored) is TimersEnded { Timers: [var timer], Failed: { } failed } ended
+            && (IsOwn(timer, failed) || IsFor(failed)) => _codec.Encode(ended with { Failed = null }),
         _ => null,
     };
 
-    private object Read(EventData stored) => _codec.ReadWithoutUpcasts(stored.Type, stored.Data.Span);
+    /// <returns>Null for a damaged event, which must not hold the deletion up.</returns>
+    private object? Read(EventData stored)
+    {
+        try
+        {
+            return _codec.ReadWithoutUpcasts(stored.Type, stored.Data.Span);
+        }
+        catch (DaybookException e) when (!e.IsTransient)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Whether one of the aggregates has set a timer. That event may be gone, but the command's id follows from it.</summary>
     public bool IsOwn(EndedTimer timer, StoredCommand command)

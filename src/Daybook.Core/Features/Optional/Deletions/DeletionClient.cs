@@ -11,27 +11,31 @@ internal sealed class DeletionClient(BookClient client, TenantScope scope)
 {
     private string OfTenant => scope.IsNone ? "" : $" for tenant '{scope.Tenant}'";
 
-    /// <summary>Places the order, and does not wait for it.</summary>
-    /// <returns>The id of the order. One that is running for the same aggregates has it too.</returns>
-    public async ValueTask<string> PlaceAsync(DeletionPlan plan, CancellationToken cancellationToken)
+    /// <summary>Places the order, and does not wait for it. It joins one that is running for the same aggregates.</summary>
+    public async ValueTask PlaceAsync(DeletionPlan plan, CancellationToken cancellationToken) =>
+        await client.Removals.PlaceAsync(plan.ToOrder(), cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Waits for the order, and completes the report of its dry run.</summary>
+    public async ValueTask<DeletionReport> WaitAsync(DeletionPlan plan, DeletionReport report, CancellationToken cancellationToken)
     {
-        var order = plan.ToOrder();
-        await client.Removals.PlaceAsync(order, cancellationToken).ConfigureAwait(false);
-        return order.Id;
+        var later = new RemovalFindings();
+        await client.Removals.WaitAsync(plan.ToOrder().Id, cancellationToken).ConfigureAwait(false);
+        await client.Removals.CheckAgainAsync(plan.ToOrder(), later, cancellationToken).ConfigureAwait(false);
+        return report with { Unreachable = [.. report.Unreachable.Union(scope.Local(later.Unreachable()))] };
     }
 
     /// <summary>Checks what needs no stored data.</summary>
-    public DeletionPlan Plan(IEnumerable<StreamId> streams, string? user)
+    public DeletionPlan Plan(IEnumerable<StreamId> streams, string? user, bool force)
     {
         string[] names = [.. streams.Select(Stored).Distinct().Order(StringComparer.Ordinal)];
         if (names.Length == 0)
             throw Bad("No aggregate was named. Name the stream of each one, such as 'order/17'.");
-        var plan = new DeletionPlan(names, user, client.Time.GetUtcNow());
+        var plan = new DeletionPlan(names, user, client.Time.GetUtcNow()) { Force = force };
         return plan.ToOrder().Fits() ? plan
             : throw Bad($"The names of these {names.Length} aggregates do not fit into one order of 64 KiB. Delete them in several calls.");
     }
 
-    /// <summary>The dry run. It fails if an aggregate does not exist.</summary>
+    /// <summary>The dry run. It fails if an aggregate does not exist, or a consumer has work left for one.</summary>
     public async ValueTask<DeletionReport> SurveyAsync(DeletionPlan plan, CancellationToken cancellationToken)
     {
         var found = new Dictionary<TraceKey, long>();
@@ -40,7 +44,11 @@ internal sealed class DeletionClient(BookClient client, TenantScope scope)
             throw Bad($"The stream '{scope.Local(new StreamId(unknown))}' has no events{OfTenant}. Names are case-sensitive, a tenant's " +
                 "aggregate needs its tenant, and 'daybook streams list' shows the streams.");
         await AskAllAsync(searches: true).ConfigureAwait(false);
-        return new DeletionFindings(found, scope).Report(plan.Streams);
+        var places = await client.Removals.CheckAsync(plan.ToOrder(), RemovalCaller.Of(client), cancellationToken).ConfigureAwait(false);
+        return new DeletionFindings(found, scope, client.Models.Now).Report(plan.Streams) with
+        {
+            Removed = places.Removed(), Unreachable = scope.Local(places.Unreachable()),
+        };
 
         bool IsUnknown(string stream) => found[new(TraceKind.Version, stream)] == 0 && !found.ContainsKey(new(TraceKind.Tombstone, stream));
 

@@ -7,22 +7,28 @@ namespace Daybook;
 public static class DeletionExtensions
 {
     /// <summary>
-    /// Performs a dry run of <see cref="DeleteAggregatesAsync"/>: reports what it would remove, and what would stay. It reads the whole
-    /// book, and changes nothing.
+    /// Performs a dry run of <c>DeleteAggregatesAsync</c>: reports what it would remove, and what would stay. It reads the whole book, and
+    /// changes nothing.
     /// </summary>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="streams">The streams of the aggregates.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a stream has no events or belongs to Daybook, there are
-    /// too many.</exception>
+    /// too many, a consumer cannot handle their remaining events, or a read model cannot follow. Nothing has changed then.</exception>
+    public static ValueTask<DeletionReport> PreviewAggregateDeletionAsync(
+        this BookAdmin admin, IEnumerable<StreamId> streams, CancellationToken cancellationToken = default) =>
+        admin.PreviewAggregateDeletionAsync(streams, new RemovalOptions(), cancellationToken);
+
+    /// <inheritdoc cref="PreviewAggregateDeletionAsync(BookAdmin, IEnumerable{StreamId}, CancellationToken)"/>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="streams">The streams of the aggregates.</param>
+    /// <param name="options">The options of the deletion.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
     public static async ValueTask<DeletionReport> PreviewAggregateDeletionAsync(
-        this BookAdmin admin, IEnumerable<StreamId> streams, CancellationToken cancellationToken = default)
+        this BookAdmin admin, IEnumerable<StreamId> streams, RemovalOptions options, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(admin);
-        ArgumentNullException.ThrowIfNull(streams);
-        var (client, scope) = await RemovalCall.OfAsync(admin, cancellationToken).ConfigureAwait(false);
-        var deletions = new DeletionClient(client, scope);
-        return await deletions.SurveyAsync(deletions.Plan(streams, user: null), cancellationToken).ConfigureAwait(false);
+        var (deletions, plan) = await PlanAsync(admin, streams, options, cancellationToken).ConfigureAwait(false);
+        return await deletions.SurveyAsync(plan, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -30,27 +36,42 @@ public static class DeletionExtensions
     /// undone, and their keys cannot be used again.
     /// </summary>
     /// <remarks>
-    /// Each call reads all journals and restarts each partition once, so delete many aggregates together. Commands for them are rejected
-    /// as <c>aggregate-deleted</c>, and consumers get an <see cref="AggregateDeleted"/>. Earlier backups, read models and the copies of
-    /// tagged events keep their data; see docs/operate/deletion.md.
+    /// It first waits until reactions, outlets and named subscriptions have handled the aggregates' events. Each call reads all journals
+    /// and restarts each partition once, so delete many aggregates together. Commands for them are rejected as <c>aggregate-deleted</c>,
+    /// and consumers get an <see cref="AggregateDeleted"/>. The report names what stays, such as earlier backups.
     /// </remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="streams">The streams of the aggregates. Their names may take about 50 KB together.</param>
     /// <param name="cancellationToken">Stops waiting. A deletion that has started continues, even after a crash. Call this method again
     /// to wait for it.</param>
     /// <returns>The report of the dry run that precedes the deletion.</returns>
-    /// <exception cref="DaybookException">As for <see cref="PreviewAggregateDeletionAsync"/>. Nothing has changed then.</exception>
+    /// <inheritdoc cref="PreviewAggregateDeletionAsync(BookAdmin, IEnumerable{StreamId}, CancellationToken)" path="/exception"/>
+    public static ValueTask<DeletionReport> DeleteAggregatesAsync(
+        this BookAdmin admin, IEnumerable<StreamId> streams, CancellationToken cancellationToken = default) =>
+        admin.DeleteAggregatesAsync(streams, new RemovalOptions(), cancellationToken);
+
+    /// <inheritdoc cref="DeleteAggregatesAsync(BookAdmin, IEnumerable{StreamId}, CancellationToken)"/>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="streams">The streams of the aggregates.</param>
+    /// <param name="options">Whether to proceed past stopped consumers and unreachable read models.</param>
+    /// <param name="cancellationToken">Stops waiting. A deletion that has started continues.</param>
     public static async ValueTask<DeletionReport> DeleteAggregatesAsync(
-        this BookAdmin admin, IEnumerable<StreamId> streams, CancellationToken cancellationToken = default)
+        this BookAdmin admin, IEnumerable<StreamId> streams, RemovalOptions options, CancellationToken cancellationToken = default)
+    {
+        var (deletions, plan) = await PlanAsync(admin, streams, options, cancellationToken).ConfigureAwait(false);
+        var report = await deletions.SurveyAsync(plan, cancellationToken).ConfigureAwait(false);
+        await deletions.PlaceAsync(plan, cancellationToken).ConfigureAwait(false);
+        return await deletions.WaitAsync(plan, report, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async ValueTask<(DeletionClient Deletions, DeletionPlan Plan)> PlanAsync(
+        BookAdmin admin, IEnumerable<StreamId> streams, RemovalOptions options, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(admin);
         ArgumentNullException.ThrowIfNull(streams);
+        ArgumentNullException.ThrowIfNull(options);
         var (client, scope) = await RemovalCall.OfAsync(admin, cancellationToken).ConfigureAwait(false);
         var deletions = new DeletionClient(client, scope);
-        var plan = deletions.Plan(streams, user: null);
-        var report = await deletions.SurveyAsync(plan, cancellationToken).ConfigureAwait(false);
-        var order = await deletions.PlaceAsync(plan, cancellationToken).ConfigureAwait(false);
-        await client.Removals.WaitAsync(order, cancellationToken).ConfigureAwait(false);
-        return report;
+        return (deletions, deletions.Plan(streams, user: null, options.Force));
     }
 }

@@ -20,7 +20,7 @@ internal sealed class DeletionFeature : BookFeature, IModelFeature
         var host = book.Removals.Host;
         parts.Arriving.Add(token => new TombstoneRecords(host.Storage.Value!.Coordinator).RefreshAsync(host.Services.Tombstones, token));
         book.Removals.Kinds.Add(
-            DeletionPlan.Kind, (order, context) => new AggregateRemoval(order.Id, DeletionPlan.Parse(order.Content), context, book));
+            DeletionPlan.Kind, (order, context) => new AggregateRemoval(order, DeletionPlan.Parse(order.Content), context));
     }
 
     public void Describe(ExaminedTypes types)

@@ -4,14 +4,14 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Features;
 
 /// <summary>Turns what the partitions have found into a report, with the names that the caller uses.</summary>
-internal sealed class DeletionFindings(Dictionary<TraceKey, long> found, TenantScope scope)
+internal sealed class DeletionFindings(Dictionary<TraceKey, long> found, TenantScope scope, BookModel model)
 {
     public DeletionReport Report(string[] streams) => new()
     {
         Aggregates = [.. streams.Select(Describe)],
         Copies = [.. Of(TraceKind.Copy).Where(key => key.Holder.Length > 0)
             .Select(key => new KeptCopies { Stream = Local(key.Holder), Of = Local(key.Stream), Events = found[key] })],
-        Remains = [.. Remains()],
+        Remains = [.. Remains(streams)],
     };
 
     private DeletedStream Describe(string stream) => new()
@@ -21,8 +21,10 @@ internal sealed class DeletionFindings(Dictionary<TraceKey, long> found, TenantS
         Rejections = Count(TraceKind.Rejection, stream),
     };
 
-    private IEnumerable<string> Remains()
+    private IEnumerable<string> Remains(string[] streams)
     {
+        if (streams.Any(stream => model.AggregateOf(new StreamId(stream))?.HoldsPersonalData == true))
+            yield return "The keys of personal data stay, so earlier backups can be read. Forget each subject to erase its key.";
         foreach (var key in Of(TraceKind.Copy).Where(key => key.Holder.Length == 0))
             yield return string.Create(CultureInfo.InvariantCulture, $"Further streams keep {found[key]} events of {Local(key.Stream)}.");
         if (Of(TraceKind.Copy).Any())
@@ -31,13 +33,10 @@ internal sealed class DeletionFindings(Dictionary<TraceKey, long> found, TenantS
             yield return $"A unique value of {Local(key.Stream)} becomes free. Its claim keeps its name"
                 + (key.Holder.Length == 0 ? "." : $", {Local(key.Holder)}.");
         if (Of(TraceKind.SharedCommand).Any())
-            yield return "Other aggregates keep their side of shared commands, with its metadata. Their results may stay too.";
+            yield return "Other aggregates keep their side of shared commands, with its metadata.";
         if (Of(TraceKind.Truncation).Any())
-            yield return "Truncated commands keep their results and metadata for as long as their ids are remembered. Copies and " +
-                "unique values from before the truncation stay too, and are not listed here.";
-        yield return "The book keeps each aggregate's name, the ids and times of its commands, and those that recorded no event.";
-        yield return "Your projections keep their data unless they handle AggregateDeleted.";
-        yield return "Earlier backups keep everything, and so do read models that are paused or that no process runs any more.";
+            yield return "Copies and unique values from before the truncation stay too, and are not listed here.";
+        yield return "The book keeps each aggregate's name, and the ids and times of its commands.";
     }
 
     private IEnumerable<TraceKey> Of(TraceKind kind) => found.Keys.Where(key => key.Kind == kind)

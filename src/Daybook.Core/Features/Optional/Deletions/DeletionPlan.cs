@@ -12,11 +12,15 @@ internal sealed record DeletionPlan(string[] Streams, string? User, DateTimeOffs
 {
     public const string Kind = "aggregate deletion";
 
+    /// <inheritdoc cref="RemovalOrder.Force"/>
+    [JsonIgnore]
+    public bool Force { get; init; }
+
     public static DeletionPlan Parse(string content) => JsonSerializer.Deserialize(content, DeletionPlanJson.Default.DeletionPlan)!;
 
     /// <summary>Orders for the same aggregates have the same id, so a repeated call joins the first.</summary>
     public RemovalOrder ToOrder() => new($"aggregates-{CommandId.From(Kind, string.Join('\n', Streams)).Value:N}", Kind,
-        JsonSerializer.Serialize(this, DeletionPlanJson.Default.DeletionPlan));
+        JsonSerializer.Serialize(this, DeletionPlanJson.Default.DeletionPlan)) { Force = Force };
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

@@ -14,9 +14,21 @@ public sealed record DeletionReport
     /// <summary>Sentences that say what else stays.</summary>
     public required IReadOnlyList<string> Remains { get; init; }
 
+    /// <summary>
+    /// The work that goes with the aggregates, counted by kind and described as text: dead letters, parked events, outbox commands, and
+    /// the timers of other aggregates.
+    /// </summary>
+    public IReadOnlyList<string> Removed { get; init; } = [];
+
+    /// <summary>Sentences that name the copies that Daybook cannot reach, and what <see cref="RemovalOptions.Force"/> passes over.
+    /// </summary>
+    public IReadOnlyList<string> Unreachable { get; init; } = [];
+
     /// <summary>Returns the report as lines of text, as the tool and the dashboard show it.</summary>
     public override string ToString() => string.Join('\n', Aggregates.Select(each => $"Deletes {each}")
-        .Concat(Copies.Select(each => $"{each}").Concat(Remains).Select(line => $"Stays: {line}")));
+        .Concat(Removed.Select(line => $"Also removed: {line}"))
+        .Concat(Copies.Select(each => $"{each}").Concat(Remains).Select(line => $"Stays: {line}"))
+        .Concat(Unreachable.Select(line => $"Not reached: {line}")));
 }
 
 /// <summary>What the book has of an aggregate that is to be deleted.</summary>

@@ -24,7 +24,7 @@ internal enum TraceKind : byte
     /// <summary>A record of a command that has changed other streams too.</summary>
     SharedCommand = 8,
 
-    /// <summary>Its journal has lost the records by which outcomes could be attributed to it.</summary>
+    /// <summary>Its journal has lost records, which may have shown copies and claims.</summary>
     Truncation = 9,
 }
 
@@ -40,7 +40,7 @@ internal sealed class DeletionSurvey(string[] streams, RemovalContext context)
     /// <summary>Further streams with copies are counted without their names.</summary>
     private const int MostHolders = 1000;
 
-    private readonly DeletedContent _content = new(streams, context.Host.Services.Models);
+    private readonly DeletedContent _content = new(streams, context.Host.Services.Models, local: []);
     private int _holders;
 
     public Dictionary<TraceKey, long> Found { get; } = [];

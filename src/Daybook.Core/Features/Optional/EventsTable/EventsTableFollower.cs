@@ -30,11 +30,9 @@ internal sealed partial class EventsTableFollower(PartitionServices services, Bo
     public IPartitionJob JobOf(PartitionOwner owner) => new FollowingJob(this, owner);
 
     /// <summary>The rows are made again from the journal, so it needs no editor.</summary>
-    public ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, Job job, CancellationToken cancellationToken) =>
-        PurgeAsync(owner, job.Progress.Heartbeat, cancellationToken);
-
-    /// <summary>Each row equals an event of the journal, which the dry run reports.</summary>
-    public ValueTask SurveyAsync(PartitionOwner owner, IDataSurvey survey, CancellationToken cancellationToken) => default;
+    /// <remarks>Each row equals an event of the journal, which a dry run reports, without its personal members.</remarks>
+    public ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, CancellationToken cancellationToken) =>
+        editor.Scope.Kind == RemovalKind.Forgetting ? default : PurgeAsync(owner, Job.Heartbeat, cancellationToken);
 
     /// <summary>Returns when no build has a row that the partition's journal has lost or changed, and SQLite's files have no trace of one.
     /// It waits for builds that lag or are being filled.</summary>

@@ -15,8 +15,13 @@ internal sealed class JournalRemoval(OffboardingBook book)
     /// <summary>An error that ends sooner, such as that of a change of owner, is not reported.</summary>
     private static readonly TimeSpan s_quiet = TimeSpan.FromSeconds(10);
 
-    /// <summary>An order restarts the lead partition, and this step with it. Placing it again each time might never end.</summary>
+    /// <summary>An order restarts the lead partition, and this step with it. Placing it again each time might never end. The value says
+    /// whether it was forced.</summary>
     private readonly ConcurrentDictionary<string, bool> _placed = new(StringComparer.Ordinal);
+
+    public static RemovalOrder OrderOf(string tenant, DateTimeOffset since, bool force) => new(
+        $"tenant-{CommandId.From(Kind, tenant).Value:N}", Kind,
+        JsonSerializer.Serialize(new TenantDeleted(tenant, since), OffboardingJson.Default.TenantDeleted)) { Force = force };
 
     public static TenantDeleted NoticeOf(RemovalOrder order) =>
         JsonSerializer.Deserialize(order.Content, OffboardingJson.Default.TenantDeleted)!;
@@ -24,12 +29,12 @@ internal sealed class JournalRemoval(OffboardingBook book)
     /// <inheritdoc cref="TenantPlan.RunAsync"/>
     public async Task RunAsync(TenantRecord record, Func<int, string?, Task> report, CancellationToken stop)
     {
-        var id = $"tenant-{CommandId.From(Kind, record.Tenant).Value:N}";
-        var content = JsonSerializer.Serialize(new TenantDeleted(record.Tenant, record.Since), OffboardingJson.Default.TenantDeleted);
-        if (!_placed.ContainsKey(id))
-            await new RemovalClient(book.Book.Partitions, book.Book.Scheduler, book.Book.Time).PlaceAsync(new(id, Kind, content), stop)
+        var placed = OrderOf(record.Tenant, record.Since, record.Force);
+        var id = placed.Id;
+        if (!_placed.TryGetValue(id, out var wasForced) || wasForced != record.Force)
+            await new RemovalClient(book.Book.Partitions, book.Book.Scheduler, book.Book.Time).PlaceAsync(placed, stop)
                 .ConfigureAwait(false);
-        _placed[id] = true;
+        _placed[id] = record.Force;
         var store = new RemovalStore(book.Storage.Value!.Coordinator, book.Router.Map);
         var (percent, healthy) = (record.Percent, book.Pauses.GetTimestamp());
         for (var looks = 1; await store.ReadAsync(id, stop).ConfigureAwait(false) is { } order; looks++)

@@ -39,20 +39,12 @@ internal interface ITenantConsumers
     /// <summary>Whether those that have not handled a record are only busy, and neither hang nor keep failing.</summary>
     bool AreReactionsWorking(Position last);
 
-    /// <summary>Waits until projections have durably applied a record, and then sweeps their sinks.</summary>
-    ValueTask SweepReadModelsAsync(Position last, TenantScope deleted, CancellationToken cancellationToken);
-
-    /// <summary>Retries what is parked at an event of a deleted tenant. It then passes over that event.</summary>
-    void Unpark(PartitionId partition);
+    /// <summary>Waits until projections have durably applied a record, and then sweeps their sinks. If the deletion is forced, it only
+    /// sweeps those that it can reach.</summary>
+    ValueTask SweepReadModelsAsync(Position last, TenantScope deleted, bool force, CancellationToken cancellationToken);
 
     /// <summary>Whether a timer of a tenant has a command in flight, or a failure that is not recorded yet.</summary>
     bool IsSendingTimers(PartitionId partition, TenantScope scope);
-
-    /// <summary>Ends the pending timers that a deleted tenant has in a partition.</summary>
-    ValueTask EndTimersAsync(PartitionOwner owner, TenantScope deleted, CancellationToken cancellationToken);
-
-    /// <summary>Deletes the dead letters and parked events that a deleted tenant has in a partition.</summary>
-    ValueTask DeleteLettersAsync(PartitionId partition, TenantScope deleted, CancellationToken cancellationToken);
 
     /// <summary>Records an event for them in a partition's own stream.</summary>
     ValueTask NotifyAsync(PartitionId partition, object notice, CancellationToken cancellationToken);

@@ -55,7 +55,10 @@ internal sealed class PartitionSteps(OffboardingBook book)
             && !await WithinAsync(token => book.Consumers.SettleReactionsAsync(last, token), cancellationToken).ConfigureAwait(false))
             return book.Consumers.AreReactionsWorking(last) ? ~book.Pauses.GetTimestamp() : throw Late(owner, "a reaction or outlet");
         if (step == TenantStep.Sweep && book.Closed.IsDeleted(scope.Tenant))
-            await book.Consumers.SweepReadModelsAsync(last, scope, cancellationToken).ConfigureAwait(false);
+        {
+            var record = await book.Records.ReadAsync(scope.Tenant!, cancellationToken).ConfigureAwait(false);
+            await book.Consumers.SweepReadModelsAsync(last, scope, record?.Force == true, cancellationToken).ConfigureAwait(false);
+        }
         return mark;
 
         async ValueTask DrainAsync(CancellationToken token)

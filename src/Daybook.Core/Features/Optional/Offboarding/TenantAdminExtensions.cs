@@ -50,18 +50,41 @@ public static class TenantAdminExtensions
 
     /// <summary>Deletes all of a tenant's data from the book. This cannot be undone, and the tenant's name cannot be reused.</summary>
     /// <remarks>
-    /// The deletion continues after a crash or a change of owner. Calling it again joins a deletion in progress, and repeats a finished
-    /// one. Backups, exports and tables that your own code writes keep their copies; see docs/build/tenants.md.
+    /// It first waits until reactions, outlets and named subscriptions have handled the tenant's events. The deletion continues after a
+    /// crash or a change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
     /// </remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <param name="progress">Receives the status as it changes.</param>
     /// <param name="cancellationToken">Stops waiting. The book continues the deletion.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no such tenant, or its upgrade is not
-    /// finalized. <see cref="ErrorCode.Unavailable"/>: a step is stuck, and the book keeps trying.</exception>
-    public static ValueTask DeleteTenantAsync(
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no such tenant, a consumer cannot handle
+    /// its remaining events, or a read model cannot follow. <see cref="ErrorCode.Unavailable"/>: a step is stuck, and the book keeps
+    /// trying.</exception>
+    public static async ValueTask DeleteTenantAsync(
         this BookAdmin admin, string tenant, IProgress<TenantStatus>? progress = null, CancellationToken cancellationToken = default) =>
-        admin.CarryOutAsync(TenantOrder.Delete, Checked(tenant), progress, cancellationToken);
+        await admin.DeleteTenantAsync(tenant, new RemovalOptions(), progress, cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc cref="DeleteTenantAsync(BookAdmin, string, IProgress{TenantStatus}?, CancellationToken)"/>
+    /// <param name="admin">The administration of the book.</param>
+    /// <param name="tenant">The tenant's name.</param>
+    /// <param name="options">Whether to proceed past stopped consumers and unreachable read models.</param>
+    /// <param name="progress">Receives the status as it changes.</param>
+    /// <param name="cancellationToken">Stops waiting. The book continues the deletion.</param>
+    /// <returns>The work that was dropped, and the copies that stay.</returns>
+    public static async ValueTask<TenantDeletionReport> DeleteTenantAsync(
+        this BookAdmin admin, string tenant, RemovalOptions options, IProgress<TenantStatus>? progress = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        await admin.GetTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
+        var (client, _) = await RemovalCall.OfAsync(admin, cancellationToken).ConfigureAwait(false);
+        var order = JournalRemoval.OrderOf(Checked(tenant), client.Time.GetUtcNow(), options.Force);
+        var findings = await client.Removals.CheckAsync(order, RemovalCaller.Of(client), cancellationToken).ConfigureAwait(false);
+        await admin.CarryOutAsync(options.Force ? TenantOrder.ForceDelete : TenantOrder.Delete, tenant, progress, cancellationToken)
+            .ConfigureAwait(false);
+        await client.Removals.CheckAgainAsync(order, findings, cancellationToken).ConfigureAwait(false);
+        return TenantDeletionReport.Of(findings);
+    }
 
     /// <summary>Gives an order, and does not wait until it is carried out.</summary>
     internal static async ValueTask<IReadOnlyList<TenantStatus>> OrderAsync(

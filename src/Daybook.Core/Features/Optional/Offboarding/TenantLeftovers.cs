@@ -13,8 +13,6 @@ internal sealed class TenantLeftovers(OffboardingBook book, TenantScope scope)
     public async Task RemoveAsync(CancellationToken cancellationToken)
     {
         await book.Consumers.Registry.DeleteSubscriptionsOfAsync(scope, cancellationToken).ConfigureAwait(false);
-        await book.Consumers.Registry.ChangeSubscriptionsAsync(state => ParkedConsumers.Without(state, Has), cancellationToken)
-            .ConfigureAwait(false);
         await new TombstoneRecords(Stored.Coordinator).RemoveAsync(Has, cancellationToken).ConfigureAwait(false);
         await CheckRecords.Keys.ChangeAsync(Stored.Coordinator, WithoutWitnesses, cancellationToken).ConfigureAwait(false);
         await CheckRecords.Unique.ChangeAsync(Stored.Coordinator, WithoutConflicts, cancellationToken).ConfigureAwait(false);

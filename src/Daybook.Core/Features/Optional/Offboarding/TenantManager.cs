@@ -27,7 +27,7 @@ internal sealed class TenantManager
 
     /// <summary>What the order of a deletion removes from a partition.</summary>
     public Removal RemovalFor(RemovalOrder order, RemovalContext context) =>
-        new TenantRemoval(_book, JournalRemoval.NoticeOf(order), context);
+        new TenantRemoval(_book, JournalRemoval.NoticeOf(order), context, order.Force);
 
     /// <returns>A number that stays the same for as long as the partition accepts no command of the suspended tenant.</returns>
     public ValueTask<long> StepAsync(PartitionId partition, TenantStep step, string tenant, CancellationToken cancellationToken) =>
@@ -84,23 +84,26 @@ internal sealed class TenantManager
         return order switch
         {
             TenantOrder.Suspend or TenantOrder.Resume when record is { Deletes: true } => throw ClosedTenants.Deleted(),
-            TenantOrder.Suspend => await BeginAsync(tenant, deletes: false, record, cancellationToken).ConfigureAwait(false),
-            TenantOrder.Delete => await BeginAsync(tenant, deletes: true, record, cancellationToken).ConfigureAwait(false),
+            TenantOrder.Suspend or TenantOrder.Delete or TenantOrder.ForceDelete =>
+                await BeginAsync(tenant, order, record, cancellationToken).ConfigureAwait(false),
             TenantOrder.Resume => await ResumeAsync(tenant, cancellationToken).ConfigureAwait(false),
             _ => throw new DaybookException(ErrorCode.InvalidArgument, $"This release of Daybook does not know the order {order}."),
         };
     }
 
     /// <summary>An order that is repeated continues at its step, or starts from the first if it had finished.</summary>
-    private async ValueTask<TenantStatus> BeginAsync(string tenant, bool deletes, TenantRecord? found, CancellationToken cancellationToken)
+    private async ValueTask<TenantStatus> BeginAsync(
+        string tenant, TenantOrder order, TenantRecord? found, CancellationToken cancellationToken)
     {
+        var deletes = order != TenantOrder.Suspend;
         var record = found is not null && found.Deletes == deletes
             ? found
             : new TenantRecord(TenantRecord.NewestFormat, _book.Book.Time.GetUtcNow()) { Tenant = tenant, Deletes = deletes };
         await _driver.NoteOrderAsync(tenant, cancellationToken).ConfigureAwait(false);
         try
         {
-            record = record with { Step = record.Step ?? TenantRecord.FirstStep, Error = null };
+            var force = order == TenantOrder.ForceDelete || record is { Force: true, Step: not null };
+            record = record with { Step = record.Step ?? TenantRecord.FirstStep, Error = null, Force = force };
             record = await _book.Records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
         }
         finally

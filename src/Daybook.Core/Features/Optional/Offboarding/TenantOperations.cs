@@ -24,16 +24,37 @@ internal static class TenantOperations
 
 internal abstract partial class BookOperations
 {
-    /// <summary>Starts to <c>suspend</c>, <c>resume</c> or <c>delete</c> a tenant, as the verb says.</summary>
+    /// <inheritdoc cref="HostedOperations.DeleteTenantAsync"/>
+    /// <returns>The report as text.</returns>
+    public Task<string?> DeleteTenantAsync(string tenant, bool force, CancellationToken cancellationToken) =>
+        ActAsync("delete-tenant", new() { ["tenant"] = tenant, ["force"] = force }, cancellationToken);
+
+    /// <summary>Starts to <c>suspend</c> or <c>resume</c> a tenant, as the verb says.</summary>
     public Task ChangeTenantAsync(string verb, string tenant, CancellationToken cancellationToken) =>
         ActAsync($"{verb}-tenant", new() { ["tenant"] = tenant }, cancellationToken);
 }
 
 internal sealed partial class HostedOperations
 {
-    /// <summary>Starts to suspend or delete a tenant, or resumes it. Its status shows the progress.</summary>
+    /// <summary>Checks the deletion of a tenant, and starts it. A request that is refused is not recorded.</summary>
     /// <param name="user">Who does it.</param>
-    /// <param name="verb"><c>suspend</c>, <c>resume</c> or <c>delete</c>.</param>
+    /// <param name="tenant">The tenant's name.</param>
+    /// <param name="force">See <see cref="RemovalOptions.Force"/>.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async Task<TenantDeletionReport> DeleteTenantAsync(string user, string tenant, bool force, CancellationToken cancellationToken)
+    {
+        await _book.Admin.GetTenantAsync(tenant ?? "", cancellationToken).ConfigureAwait(false);
+        var client = await _book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        var order = JournalRemoval.OrderOf(tenant!, client.Time.GetUtcNow(), force);
+        var findings = await client.Removals.CheckAsync(order, [], cancellationToken).ConfigureAwait(false);
+        await RecordAsync(new OperatorAction(user, "delete-tenant") { Tenant = tenant }, cancellationToken).ConfigureAwait(false);
+        await _book.Admin.OrderAsync(force ? TenantOrder.ForceDelete : TenantOrder.Delete, tenant, cancellationToken).ConfigureAwait(false);
+        return TenantDeletionReport.Of(findings);
+    }
+
+    /// <summary>Starts to suspend a tenant, or resumes it. Its status shows the progress.</summary>
+    /// <param name="user">Who does it.</param>
+    /// <param name="verb"><c>suspend</c> or <c>resume</c>.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task ChangeTenantAsync(string user, string verb, string tenant, CancellationToken cancellationToken)

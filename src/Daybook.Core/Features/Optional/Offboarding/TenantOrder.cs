@@ -11,6 +11,9 @@ internal enum TenantOrder : byte
     Suspend = 2,
     Resume = 3,
     Delete = 4,
+
+    /// <summary>Deletes with <see cref="RemovalOptions.Force"/>.</summary>
+    ForceDelete = 5,
 }
 
 /// <summary>What the owner of each partition does for a suspension or deletion. The numbers cross the network.</summary>

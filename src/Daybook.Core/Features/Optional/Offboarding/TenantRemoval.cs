@@ -20,13 +20,14 @@ internal sealed class TenantRemoval : Removal
     private readonly TenantEditor _editor;
     private bool _isAnnounced;
 
-    public TenantRemoval(OffboardingBook book, TenantDeleted notice, RemovalContext context)
+    public TenantRemoval(OffboardingBook book, TenantDeleted notice, RemovalContext context, bool force)
     {
         (_book, _notice, _context, _scope) = (book, notice, context, TenantScope.Named(notice.Tenant));
         _editor = new TenantEditor(_scope, new EngineMentions(book.Book.Models.Now.Codec, notice).Replace);
+        Scope = new(RemovalKind.Tenant, [], notice.Tenant) { Force = force };
     }
 
-    public override bool DeletesTenant => true;
+    public override RemovalScope Scope { get; }
 
     public override async ValueTask BeginAsync(CancellationToken cancellationToken)
     {
@@ -35,7 +36,6 @@ internal sealed class TenantRemoval : Removal
         if (!_isAnnounced)
             await _book.Consumers.NotifyAsync(owner.Id, _notice, cancellationToken).ConfigureAwait(false);
         _isAnnounced = true;
-        _book.Consumers.Unpark(owner.Id);
         await RenewRecoveryPointAsync(owner, cancellationToken).ConfigureAwait(false);
     }
 
@@ -43,17 +43,20 @@ internal sealed class TenantRemoval : Removal
 
     public override HeadEdit EditHead(ReadOnlySpan<byte> stream) => _editor.Has(stream) ? HeadEdit.Drop : HeadEdit.Keep;
 
-    public override ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken) =>
-        new(_scope.Contains(stream) ? null : json);
+    public override bool Deletes(StreamId stream) => _scope.Contains(stream);
 
-    public override async ValueTask EndAsync(CancellationToken cancellationToken)
-    {
-        var owner = _context.Owner;
-        _book.Consumers.Unpark(owner.Id);
-        await _book.Consumers.EndTimersAsync(owner, _scope, cancellationToken).ConfigureAwait(false);
-        await _book.Consumers.DeleteLettersAsync(owner.Id, _scope, cancellationToken).ConfigureAwait(false);
+    /// <summary>A notice such as <see cref="DataSubjectForgotten"/> names the tenant only in its metadata.</summary>
+    public override bool Deletes(RecordedEvent recorded) =>
+        Deletes(recorded.Stream) || (EngineEvents.IsPartitionStream(recorded.Stream) && recorded.Metadata.Tenant == _notice.Tenant);
+
+    public override ValueTask<List<TimerRow>> EditAsync(List<TimerRow> timers, CancellationToken cancellationToken) =>
+        new(timers.FindAll(row => row.Command?.Scope() == _notice.Tenant).ConvertAll(row => row with { Command = null }));
+
+    /// <summary>Other tenants' consumers cannot read its aggregates.</summary>
+    public override string EditError(StreamId stream, long version, string error) => error;
+
+    public override async ValueTask EndAsync(CancellationToken cancellationToken) =>
         await new TenantLeftovers(_book, _scope).RemoveAsync(cancellationToken).ConfigureAwait(false);
-    }
 
     /// <summary>An earlier recovery point may name the tenant's streams. A new one does not, and it flushes their heads to the runs, where
     /// the removal drops them.</summary>

@@ -7,21 +7,24 @@ using Daybook.Outboxes;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Applies redactions and deletions of tenants to waiting rows, and then to the dead letters that rows turn into.</summary>
+/// <summary>Applies removals to waiting rows, and then to the dead letters that rows turn into. Personal data in a command is encrypted, so
+/// forgetting changes only errors.</summary>
 internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPlace
 {
-    public async ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, Job job, CancellationToken cancellationToken)
+    public async ValueTask CheckAsync(
+        PartitionOwner owner, RemovalScope scope, IRemovalFindings findings, CancellationToken cancellationToken)
+    {
+        if (owner.Id == BookOutboxes.Lead && scope is { Force: true, Kind: not RemovalKind.Forgetting })
+            (await outboxes.DescribeMissingAsync(cancellationToken).ConfigureAwait(false)).ForEach(findings.Remains);
+    }
+
+    public async ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, CancellationToken cancellationToken)
     {
         if (owner.Id != BookOutboxes.Lead)
             return;
-        if (await outboxes.DescribeMissingAsync(cancellationToken).ConfigureAwait(false) is [var missing, ..])
-            throw new DaybookException(ErrorCode.Unavailable, missing);
-        foreach (var (name, table) in outboxes.Tables)
-        {
-            await EditRowsAsync(table, editor, cancellationToken).ConfigureAwait(false);
-            await outboxes.RelayOf(name).DrainAsync(cancellationToken).ConfigureAwait(false);
-        }
-        if (editor.DeletesTenant)
+        if (editor.Scope.Kind != RemovalKind.Forgetting)
+            await EditTablesAsync(editor, cancellationToken).ConfigureAwait(false);
+        if (editor.Scope.Kind == RemovalKind.Tenant)
             return; // the owners of the letters' partitions delete them with all others
         var store = new LetterStore(book.Storage.Value!.Coordinator);
         var letters = await store.ListAsync(cancellationToken).ConfigureAwait(false);
@@ -37,6 +40,24 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
     /// <summary>The rows of another book are not this one's to change.</summary>
     public ValueTask<bool> IsForeignAsync(OutboxEntry entry, CancellationToken cancellationToken) =>
         outboxes.Books.IsForeignAsync(entry, cancellationToken);
+
+    /// <summary>The error of a rejection has only its reason, which no forgetting or deletion changes.</summary>
+    public static async ValueTask<string> EditErrorAsync(OutboxEntry entry, string error, IDataEditor editor, CancellationToken token) =>
+        editor.Scope.Kind == RemovalKind.Redaction
+            ? JsonElement.Parse(await editor.EditAsync(new StreamId(entry.Stream), JsonTexts.Quote(error), token).ConfigureAwait(false))
+                .ToString()
+            : entry.Rejection is null && error.Length > 0 ? editor.EditError(new StreamId(entry.Stream), 0, error) : error;
+
+    private async ValueTask EditTablesAsync(IDataEditor editor, CancellationToken cancellationToken)
+    {
+        if (!editor.Scope.Force && await outboxes.DescribeMissingAsync(cancellationToken).ConfigureAwait(false) is [var missing, ..])
+            throw new DaybookException(ErrorCode.Unavailable, missing);
+        foreach (var (name, table) in outboxes.Tables)
+        {
+            await EditRowsAsync(table, editor, cancellationToken).ConfigureAwait(false);
+            await outboxes.RelayOf(name).DrainAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     private async ValueTask EditRowsAsync(IOutboxTable table, IDataEditor editor, CancellationToken cancellationToken)
     {
@@ -79,7 +100,7 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
         catch (DaybookException e)
         {
             var tenants = book.Client.Models.Tenants;
-            if (editor.DeletesTenant
+            if (editor.Scope.Kind == RemovalKind.Tenant
                 && !tenants.Names.Any(name => tenants.IsDeleted(name) && row.Content.Contains(name, StringComparison.Ordinal)))
                 return null;
             throw new DaybookException(e.Code, $"The row '{row.Key}' cannot be read. {e.Message}", e);
@@ -96,9 +117,12 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
         var recorded = await store.ReadEventAsync(listed.Key, letter, cancellationToken).ConfigureAwait(false);
         var entry = OutboxLetters.EntryOf(recorded);
         if (await EditAsync(entry, editor, cancellationToken).ConfigureAwait(false) is not { } edited)
+        {
+            await book.LocalLetters.Index.UseAsync(listed.Key.PartitionIn(book.Client.Partitions.Map),
+                letters => letters.DeleteAsync(listed, cancellationToken), cancellationToken).ConfigureAwait(false);
             return;
-        var quoted = await editor.EditAsync(new(entry.Stream), JsonTexts.Quote(letter.Error), cancellationToken).ConfigureAwait(false);
-        var error = JsonElement.Parse(quoted).ToString();
+        }
+        var error = await EditErrorAsync(entry, letter.Error, editor, cancellationToken).ConfigureAwait(false);
         if (edited == entry && error == letter.Error)
             return;
         var parts = LetterContent.Split(recorded with { Data = Encoding.UTF8.GetBytes(edited.ToJson()) });
@@ -107,13 +131,15 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
 
     /// <summary>As with a timer, a command changes only if it names a redacted stream. It must stay readable and go to the same
     /// aggregates, so members that decide this are kept.</summary>
+    /// <returns>Null if it needs a deleted aggregate.</returns>
     public async ValueTask<OutboxEntry?> EditAsync(OutboxEntry entry, IDataEditor editor, CancellationToken cancellationToken)
     {
         Job.Heartbeat();
-        var streams = editor.DeletesTenant ? null
-            : await OutboxTargets.OfAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
+        if (editor.Scope.Kind != RemovalKind.Redaction)
+            return await NeedsDeletedAsync(entry, editor, cancellationToken).ConfigureAwait(false) ? null : entry;
+        var streams = await OutboxTargets.OfAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
         var redacted = Array.Find<string>(streams ?? [entry.Stream], editor.IsStale);
-        var body = await editor.EditAsync(new(redacted ?? entry.Stream), entry.Body, cancellationToken).ConfigureAwait(false);
+        var body = await editor.EditAsync(new StreamId(redacted ?? entry.Stream), entry.Body, cancellationToken).ConfigureAwait(false);
         if (body is null || body == entry.Body || redacted is null)
             return body is null ? null : entry;
         if (streams is null || await NamesAsync(entry with { Body = body }, streams, cancellationToken).ConfigureAwait(false))
@@ -127,6 +153,11 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
         }
         return entry;
     }
+
+    private async ValueTask<bool> NeedsDeletedAsync(OutboxEntry entry, IDataEditor editor, CancellationToken cancellationToken) =>
+        editor.Deletes(new StreamId(entry.Stream)) || (editor.Scope.Kind == RemovalKind.Deletion
+            && await OutboxTargets.RequestOfAsync(book.Client, entry, cancellationToken).ConfigureAwait(false) is { } request
+            && TimerTargets.NeededBy(request).Any(editor.Deletes));
 
     private static IEnumerable<string> MembersOf(byte[] body) =>
         JsonElement.Parse(body) is { ValueKind: JsonValueKind.Object } json ? json.EnumerateObject().Select(each => each.ToString()) : [];

@@ -4,7 +4,7 @@ using Daybook.Outboxes;
 
 namespace Daybook.Core.Features;
 
-/// <summary>The dry run of a redaction. It edits each row and dead letter in memory, and searches the result for old values.</summary>
+/// <summary>The dry run of a removal. It edits each row and dead letter in memory, and searches the result for old values.</summary>
 internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)
 {
     /// <summary>The rows come first, because they turn into letters.</summary>
@@ -19,7 +19,7 @@ internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)
             }
             catch (Exception e) when (e is not DaybookException && !cancellationToken.IsCancellationRequested)
             {
-                survey.Remains($"The outbox '{name}' could not be searched ({e.GetType().Name}). Check its database before you redact.");
+                survey.Remains($"The outbox '{name}' could not be searched ({e.GetType().Name}). Check its database first.");
             }
         }
         var letters = await store.ListAsync(cancellationToken).ConfigureAwait(false);
@@ -70,11 +70,16 @@ internal sealed class OutboxSurvey(OutboxRemoval removal, IDataSurvey survey)
     private async ValueTask ExamineAsync(OutboxEntry entry, string error, string kind, string name, CancellationToken cancellationToken)
     {
         var stream = new StreamId(entry.Stream);
-        var quoted = JsonTexts.Quote(error);
-        var edited = await removal.EditAsync(entry, survey.Editor, cancellationToken).ConfigureAwait(false) ?? entry;
-        var masked = await survey.Editor.EditAsync(stream, quoted, cancellationToken).ConfigureAwait(false) ?? quoted;
-        if (masked != quoted || !Enumerable.SequenceEqual(edited.Body, entry.Body))
-            survey.Changes(kind);
+        if (await removal.EditAsync(entry, survey.Editor, cancellationToken).ConfigureAwait(false) is not { } edited)
+        {
+            if (error.Length == 0 || survey.Editor.Scope.Kind != RemovalKind.Tenant) // its letters are counted with all others
+                survey.Changes(kind);
+            return;
+        }
+        var kept = await OutboxRemoval.EditErrorAsync(entry, error, survey.Editor, cancellationToken).ConfigureAwait(false);
+        var masked = JsonTexts.Quote(kept);
+        if (kept != error || !Enumerable.SequenceEqual(edited.Body, entry.Body))
+            survey.Changes(survey.Editor.Scope.Kind == RemovalKind.Redaction ? kind : ErasedErrors.Kind);
         var metadata = Encoding.UTF8.GetBytes((edited with { Body = "{}"u8.ToArray() }).ToJson());
         if (await survey.HasOldValueAsync(stream, edited.Body, cancellationToken).ConfigureAwait(false))
             survey.Remains($"{name} has an old value in its command.");

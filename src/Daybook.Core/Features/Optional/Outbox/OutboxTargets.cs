@@ -1,15 +1,22 @@
+using Daybook.Core.Partition;
+
 namespace Daybook.Core.Features;
 
 /// <summary>Finds the aggregates of a queued command, and the partition that remembers its id.</summary>
 internal static class OutboxTargets
 {
     /// <returns>Their stored names, as the book spells them; null if this release cannot read the command.</returns>
-    public static async ValueTask<string[]?> OfAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
+    public static async ValueTask<string[]?> OfAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken) =>
+        await RequestOfAsync(client, entry, cancellationToken).ConfigureAwait(false) is { } request
+            ? [.. (request.All ?? [request.First]).Select(target => target.Stream.Value)]
+            : null;
+
+    /// <returns>Null if this release cannot read the command.</returns>
+    public static async ValueTask<WriteRequest?> RequestOfAsync(BookClient client, OutboxEntry entry, CancellationToken cancellationToken)
     {
         try
         {
-            var request = await OutboxBodies.RequestOfAsync(client, client.Models.Now, entry, cancellationToken).ConfigureAwait(false);
-            return (request.All ?? [request.First]).Select(target => target.Stream.Value).ToArray();
+            return await OutboxBodies.RequestOfAsync(client, client.Models.Now, entry, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (!TransientErrors.Is(e))
         {

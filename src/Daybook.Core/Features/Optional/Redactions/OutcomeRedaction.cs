@@ -16,18 +16,23 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
     public bool WriteHeader(in JournalRecord record, RecordEncoder edited)
     {
         var start = edited.Length;
-        return WriteResult(record, edited) | BlankAddress(record.Command, edited, start);
+        return WriteResult(record, edited) | (scope.Plan.HasCommand(record.Command.Id.Value) && BlankHashes(record.Command, edited, start));
     }
 
-    /// <summary>The address that a redacted command created may have the old value in any encoding, so it is overwritten.</summary>
-    private bool BlankAddress(RecordedCommand command, RecordEncoder edited, int start)
+    /// <summary>The hashes of a redacted command could confirm a guess of the old value, and the address that it created may have that
+    /// value in any encoding.</summary>
+    private static bool BlankHashes(RecordedCommand command, RecordEncoder edited, int start)
     {
+        var header = edited.Slice(start, edited.Length - start);
+        if (command.Fingerprint != 0)
+            header.Slice(RecordedCommand.FingerprintAt, sizeof(ulong)).Clear();
         var receipt = command.Header(CustomHeaders.Receipt);
-        if (receipt.TrimEnd((byte)' ').Length <= RequestReceipt.HashLength || !scope.Plan.HasCommand(command.Id.Value)
-            || !command.Bytes.Overlaps(receipt, out var at))
-            return false;
-        edited.Slice(start + at, receipt.Length)[RequestReceipt.HashLength..].Fill((byte)' ');
-        return true;
+        if (receipt.Length < RequestReceipt.HashLength || !command.Bytes.Overlaps(receipt, out var at))
+            return command.Fingerprint != 0;
+        var blanked = header.Slice(at, receipt.Length);
+        blanked[..RequestReceipt.HashLength].Fill((byte)'0');
+        blanked[RequestReceipt.HashLength..].Fill((byte)' ');
+        return command.Fingerprint != 0 || !blanked.SequenceEqual(receipt);
     }
 
     private bool WriteResult(in JournalRecord record, RecordEncoder edited)
@@ -58,7 +63,8 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
         var check = scope.CheckOf(isOwn ? CopyPlace.Message : CopyPlace.Unrelated, streams);
         // Clients act on a reason that is a code, such as "creditCard-expired".
         var newReason = Old.Mask(reason, reason.Contains(' ', StringComparison.Ordinal) ? reach : Reach.Distinctive, check);
-        var newDetail = detail is null ? null : Redact(detail, reach, check);
+        // The detail of a redacted aggregate's rejection may have a short value, or any part of one, which no search would find.
+        var newDetail = detail is null || isOwn ? null : Redact(detail, reach, check);
         if (check.HasDoubts)
             scope.Findings?.Doubts(Place.Rejection, record.Command.Id.ToString());
         if (newReason == reason && newDetail == detail)

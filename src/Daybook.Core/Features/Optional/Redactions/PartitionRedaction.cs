@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
 namespace Daybook.Core.Features;
@@ -13,21 +14,27 @@ internal sealed class PartitionRedaction : Removal
     private readonly RemovalContext _context;
     private readonly RedactionScope _scope;
     private readonly RecordRedaction _records;
+    private readonly CommandRedaction _timers;
     private readonly Dictionary<string, SnapshotRedaction> _folds = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Stream, long Version), StoredSnapshot> _snapshots = []; // of the entry that is being edited
 
-    public PartitionRedaction(RedactionScope scope)
+    public PartitionRedaction(RedactionScope scope, bool force = false)
     {
         (_plan, _context, _scope) = (scope.Plan, scope.Context, scope);
         _records = new RecordRedaction(_scope);
+        _timers = new CommandRedaction(_scope);
+        Scope = new(RemovalKind.Redaction, _plan.Streams, _plan.Tenant) { Force = force };
     }
+
+    public override RemovalScope Scope { get; }
 
     public override IEnumerable<PartitionId> Sources => _plan.Streams.Select(PartitionOf);
 
     public override long Bytes => _scope.Commands.Bytes;
 
     /// <summary>The timers come first, so that none fires or fails with an old value after its partition was rewritten.</summary>
-    public override ValueTask BeginAsync(CancellationToken cancellationToken) => new TimerRedaction(_scope).RunAsync(cancellationToken);
+    public override ValueTask BeginAsync(CancellationToken cancellationToken) =>
+        new QueuedTimers(_context.Host).EditAsync(_context.Owner, this, cancellationToken);
 
     public override async ValueTask PrepareAsync(JournalEntry entry, CancellationToken cancellationToken)
     {
@@ -77,6 +84,29 @@ internal sealed class PartitionRedaction : Removal
         return masked ?? json;
     }
 
+    public override async ValueTask<RecordedEvent?> EditAsync(RecordedEvent copy, CancellationToken cancellationToken) =>
+        await _scope.LoadedAsync(() => Redact(copy), cancellationToken).ConfigureAwait(false) is { } body
+            ? copy with { Data = body }
+            : copy;
+
+    public override ValueTask<List<TimerRow>> EditAsync(List<TimerRow> timers, CancellationToken cancellationToken) => _scope.LoadedAsync(
+        () => timers.ConvertAll(row => row with { Command = _timers.Redact(row.Command!, row.Version) })
+            .FindAll(row => row.Command is not null),
+        cancellationToken);
+
+    /// <summary>Nothing acts on an error, so it is not compared with the values of other events.</summary>
+    public override string EditError(StreamId stream, long version, string error)
+    {
+        var isOwn = IsOwn(stream);
+        if (!isOwn && !_scope.Covers(stream))
+            return error;
+        var check = new CopyCheck(_plan.CertainOnly, isOwn ? CopyPlace.Message : CopyPlace.Unrelated, []);
+        var masked = _plan.Old.Mask(error, isOwn ? Reach.Long : Reach.Distinctive, check);
+        if (check.HasDoubts)
+            _scope.Findings?.Doubts(Place.Letter, stream.Value, version);
+        return masked;
+    }
+
     public override bool IsStale(string stream) => _plan.Streams.Contains(stream);
 
     public override ValueTask<StoredSnapshot> RenewAsync(
@@ -85,8 +115,6 @@ internal sealed class PartitionRedaction : Removal
 
     public override async ValueTask EndAsync(CancellationToken cancellationToken)
     {
-        await new LetterRedaction(_scope).RunAsync(cancellationToken).ConfigureAwait(false);
-        await new TimerRedaction(_scope).RunAsync(cancellationToken).ConfigureAwait(false);
         foreach (var patch in _plan.Events.Where(each => PartitionOf(each.Stream) == _context.Partition))
         {
             if (await _scope.Commands.LacksAsync(new(patch.Stream), patch.Version, new(patch.Command), cancellationToken)
@@ -96,6 +124,21 @@ internal sealed class PartitionRedaction : Removal
             var name = string.Create(CultureInfo.InvariantCulture, $"{_plan.Old.Salt}/{patch.Version}/{patch.Stream}");
             await _context.RecordAsync(notice, name, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private bool IsOwn(StreamId stream) => IsStale(stream.Value) || EngineEvents.IsPartitionStream(stream);
+
+    /// <summary>A dead letter outlives its event in its own stream, while the plan has only the copies that are still stored.</summary>
+    private byte[]? Redact(RecordedEvent e)
+    {
+        if (EngineEvents.OfTimers.Contains(e.Type))
+            return _timers.RedactEvent(e.Stream, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span);
+        var patches = _plan.Events.Where(patch => patch.Command == e.Metadata.CommandId.Value && patch.Type == e.Type).ToList();
+        return patches.Count > 0 && IsOwn(e.Stream) && !patches.Exists(patch => patch.Stream == e.Stream.Value)
+            ? JsonValues.Replace(e.Data.Span, token => patches.Exists(patch => patch.Fields.ContainsKey(token.Pointer))
+                ? _plan.Old.ReplacementOf(token, Reach.All, CopyCheck.None)
+                : null)
+            : _plan.Redact(e.Stream.Value, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span);
     }
 
     private PartitionId PartitionOf(string stream) => _context.Host.Partitions.Map.Of(new StreamId(stream));

@@ -23,14 +23,14 @@ public static class RedactionExtensions
     /// Overwrites fields of stored events, and waits until the old values are gone from the book's stores. It cannot be undone.
     /// </summary>
     /// <remarks>
-    /// Versions and positions stay, states are folded again, and an <see cref="EventRedacted"/> is recorded. Earlier backups and the
-    /// application's read models keep the old values; see docs/operate/redaction.md.
+    /// Versions and positions stay, states are folded again, and an <see cref="EventRedacted"/> is recorded. The report names
+    /// what keeps the old values, such as earlier backups.
     /// </remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="request">The events and their fields.</param>
     /// <param name="cancellationToken">Stops waiting. A redaction that has started continues, even after a crash. Call this method again
     /// to wait for it.</param>
-    /// <exception cref="DaybookException">As for <see cref="PreviewRedactionAsync"/>, or the book's upgrade is not finalized
+    /// <exception cref="DaybookException">As for <see cref="PreviewRedactionAsync"/>, or there are undecided doubtful matches
     /// (<see cref="ErrorCode.InvalidArgument"/>). Nothing has changed then.</exception>
     public static ValueTask<RedactionReport> RedactAsync(
         this BookAdmin admin, RedactionRequest request, CancellationToken cancellationToken = default) =>
@@ -53,13 +53,11 @@ public static class RedactionExtensions
     private static RedactionReport Local(RedactionReport report, TenantScope scope) => report with
     {
         Streams = [.. report.Streams.Select(each => each with { Stream = scope.Local(each.Stream) })],
-        OtherChanges = Local(report.OtherChanges, scope),
-        Doubtful = Local(report.Doubtful, scope),
-        Remains = Local(report.Remains, scope),
+        OtherChanges = scope.Local(report.OtherChanges),
+        Doubtful = scope.Local(report.Doubtful),
+        Remains = scope.Local(report.Remains),
+        Unreachable = scope.Local(report.Unreachable),
     };
-
-    private static string[] Local(IEnumerable<string> sentences, TenantScope scope) =>
-        [.. sentences.Select(sentence => sentence.Replace(scope.Prefix, "", StringComparison.Ordinal))];
 }
 
 internal static class RedactionAccess

@@ -12,6 +12,7 @@ internal sealed class RedactionFeature : BookFeature, IModelFeature
     [
         new(SurveyQuery.Number, SurveyQuery.Read),
         new(KeptEventsQuery.Number, KeptEventsQuery.Read),
+        new(ForceRedactionsQuery.Number, ForceRedactionsQuery.Read),
     ];
 
     public IJsonTypeInfoResolver Json => RedactedJson.Default;
@@ -19,7 +20,7 @@ internal sealed class RedactionFeature : BookFeature, IModelFeature
     public override IModelFeature NewModelPart() => this;
 
     public override void Attach(Book book, FeatureParts parts) => book.Removals.Kinds.Add(
-        RedactionPlan.Kind, (order, context) => new PartitionRedaction(new(RedactionPlan.Parse(order.Content), context)));
+        RedactionPlan.Kind, (order, context) => new PartitionRedaction(new(RedactionPlan.Parse(order.Content), context), order.Force));
 
     public void Describe(ExaminedTypes types) => types.Add(typeof(EventRedacted), isIdentity: false);
 

@@ -15,6 +15,7 @@ internal abstract partial class BookOperations
             ["fields"] = new JsonArray(
                 [.. request.Fields.Select(each => new JsonObject { ["path"] = each.Path, ["replacement"] = each.Replacement })]),
             ["reason"] = request.Reason, ["tenant"] = tenant, ["dryRun"] = isDryRun, ["includeDoubtful"] = request.IncludeDoubtful,
+            ["excludeDoubtful"] = request.ExcludeDoubtful, ["force"] = request.Force,
         }, cancellationToken);
 
     /// <summary>How far an unfinished redaction is; null if there is none.</summary>

@@ -22,6 +22,10 @@ public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IRea
     /// <remarks>They change only with <see cref="RedactionRequest.IncludeDoubtful"/>, and this list is then empty.</remarks>
     public IReadOnlyList<string> Doubtful { get; init; } = [];
 
+    /// <summary>Sentences that name the copies that Daybook cannot reach, and what <see cref="RedactionRequest.Force"/> passes over.
+    /// </summary>
+    public IReadOnlyList<string> Unreachable { get; init; } = [];
+
     /// <summary>Whether redacting the events also changes the current state of any aggregate.</summary>
     public bool ChangesState => Streams.Any(stream => stream.ChangedMembers.Count > 0);
 
@@ -29,7 +33,8 @@ public sealed record RedactionReport(IReadOnlyList<RedactedStream> Streams, IRea
     public override string ToString() => Streams is not { Count: > 0 } ? "The fields already have these values."
         : string.Join('\n', Streams.SelectMany(stream => stream.Describe())
             .Concat(OtherChanges.Select(place => $"Also changed: {place}")).Concat(Remains.Select(place => $"Not changed: {place}"))
-            .Concat(Doubtful.Select(place => $"Doubtful, changed only on request: {place}")));
+            .Concat(Doubtful.Select(place => $"Doubtful, changed only on request: {place}"))
+            .Concat(Unreachable.Select(place => $"Not reached: {place}")));
 }
 
 /// <summary>Describes how a redaction, which overwrites fields of stored events, affects one event stream.</summary>

@@ -17,8 +17,14 @@ public sealed record RedactionRequest(StreamId Stream, IReadOnlyList<long> Versi
     /// Default false.
     /// </summary>
     /// <remarks>
-    /// A dry run lists them in <see cref="RedactionReport.Doubtful"/>. Decide before you redact: afterwards, the old values are gone and
-    /// cannot be searched for.
+    /// A dry run lists them in <see cref="RedactionReport.Doubtful"/>. Afterwards the old values cannot be searched for, so a redaction
+    /// with such matches is refused unless you set this or <see cref="ExcludeDoubtful"/>.
     /// </remarks>
     public bool IncludeDoubtful { get; init; }
+
+    /// <summary>Whether to leave the matches in <see cref="RedactionReport.Doubtful"/> as they are. Default false.</summary>
+    public bool ExcludeDoubtful { get; init; }
+
+    /// <inheritdoc cref="RemovalOptions.Force"/>
+    public bool Force { get; init; }
 }

@@ -15,7 +15,10 @@ internal abstract class Removal : IRecordEditor, IStaleStates, IDataEditor
     /// replaced, or a transaction could store the data again in a partition that has finished.</summary>
     public virtual IEnumerable<PartitionId> Sources => [];
 
-    public virtual bool DeletesTenant => false;
+    public abstract RemovalScope Scope { get; }
+
+    /// <summary>False if it changes no record. Then no ledger is rewritten and no owner restarts.</summary>
+    public virtual bool EditsRecords => true;
 
     /// <summary>Runs before any record is edited.</summary>
     public virtual ValueTask BeginAsync(CancellationToken cancellationToken) => default;
@@ -31,14 +34,28 @@ internal abstract class Removal : IRecordEditor, IStaleStates, IDataEditor
     /// <inheritdoc cref="HeadEditor"/>
     public virtual HeadEdit EditHead(ReadOnlySpan<byte> stream) => HeadEdit.Keep;
 
-    public abstract ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken);
+    public virtual bool Deletes(StreamId stream) => false;
+
+    /// <summary>Whether readers no longer get an event. A tagged one goes with the last of its aggregates.</summary>
+    public virtual bool Deletes(RecordedEvent recorded) =>
+        Deletes(recorded.Stream) && (recorded.Tags ?? []).All(tag => Deletes(new StreamId(tag)));
+
+    public virtual ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken) =>
+        new(Deletes(stream) ? null : json);
+
+    public virtual ValueTask<RecordedEvent?> EditAsync(RecordedEvent copy, CancellationToken cancellationToken) =>
+        new(Deletes(copy) ? null : copy);
+
+    public virtual ValueTask<List<TimerRow>> EditAsync(List<TimerRow> timers, CancellationToken cancellationToken) => new([]);
+
+    public abstract string EditError(StreamId stream, long version, string error);
 
     public virtual bool IsStale(string stream) => false;
 
     public virtual ValueTask<StoredSnapshot> RenewAsync(
         string stream, StreamView view, StoredSnapshot snapshot, CancellationToken cancellationToken) => new(snapshot);
 
-    /// <summary>Runs after all ledgers are edited, and before the stores are purged.</summary>
+    /// <summary>Runs after all ledgers are edited, and before the places are.</summary>
     public virtual ValueTask EndAsync(CancellationToken cancellationToken) => default;
 }
 

@@ -1,16 +1,38 @@
+using System.Text.Json;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Places orders to remove stored bytes, and follows them, from any process of a book.</summary>
+/// <summary>Checks and places orders to remove stored bytes, and follows them, from any process of a book.</summary>
 /// <param name="partitions">Reaches the owners.</param>
 /// <param name="scheduler">Runs the waits.</param>
 /// <param name="time">Measures them.</param>
 internal sealed class RemovalClient(IPartitionClient partitions, Scheduler scheduler, TimeProvider time)
 {
+    private const int Attempts = 8;
+
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
+
+    /// <summary>Asks every place about an order, and waits for the consumers of events that it deletes. It changes nothing.</summary>
+    /// <param name="order">The order.</param>
+    /// <param name="callers">The deliveries that may be making the call.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the order must not be placed.</exception>
+    public async ValueTask<RemovalFindings> CheckAsync(RemovalOrder order, RemovalCaller[] callers, CancellationToken cancellationToken)
+    {
+        var findings = await AskAllAsync(new(order, callers), cancellationToken).ConfigureAwait(false);
+        findings.Require(order.Force);
+        return findings;
+    }
+
+    /// <summary>Adds what a forced order has passed over that the check before it did not find.</summary>
+    public async ValueTask CheckAgainAsync(RemovalOrder order, RemovalFindings findings, CancellationToken cancellationToken)
+    {
+        if (order.Force)
+            findings.Obstacles.AddRange((await AskAllAsync(new(order, []), cancellationToken).ConfigureAwait(false)).Unreachable());
+    }
 
     /// <summary>Stores an order. From then on it is carried out, whatever becomes of the caller.</summary>
     /// <returns>False if an unfinished order with other content has its id.</returns>
@@ -38,7 +60,43 @@ internal sealed class RemovalClient(IPartitionClient partitions, Scheduler sched
             {
                 // The next look may find an owner.
             }
-            await scheduler.DelayAsync(s_pauses.After(looks), scheduler.RunningClock(time), cancellationToken).ConfigureAwait(false);
+            await PauseAsync(looks, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    private async ValueTask<RemovalFindings> AskAllAsync(RemovalCheckRequest request, CancellationToken cancellationToken)
+    {
+        var json = JsonSerializer.Serialize(request, RemovalFindingsJson.Default.RemovalCheckRequest);
+        var findings = new RemovalFindings();
+        var asked = partitions.Map.All.Select(partition => AskAsync(new RemovalCheckQuery(partition, json), cancellationToken));
+        foreach (var found in await Task.WhenAll(asked).ConfigureAwait(false))
+            findings.Add(found);
+        return findings;
+    }
+
+    /// <summary>Another removal may restart the partition meanwhile.</summary>
+    private async Task<RemovalFindings> AskAsync(RemovalCheckQuery query, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (RpcRequest.IsUnknownKind(e))
+            {
+                return new()
+                {
+                    Unreached = ["Some processes run Daybook 0.6.0. They neither wait for consumers nor remove data from read models."],
+                };
+            }
+            catch (DaybookException e) when (e.IsTransient && attempt < Attempts)
+            {
+                await PauseAsync(attempt, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private Task PauseAsync(int attempt, CancellationToken cancellationToken) =>
+        scheduler.DelayAsync(s_pauses.After(attempt), scheduler.RunningClock(time), cancellationToken);
 }

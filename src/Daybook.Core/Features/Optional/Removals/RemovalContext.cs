@@ -1,6 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
+using Daybook.Ledgers;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -22,6 +23,17 @@ internal sealed record RemovalHost(
     public TimeProvider Time => Services.Scheduler.RunningClock(Services.Time);
 
     public Scheduler Scheduler => Services.Scheduler;
+
+    /// <summary>The book in this process.</summary>
+    public required Book Running { get; init; }
+
+    /// <summary>Has the stores get rid of deleted bytes.</summary>
+    public async ValueTask PurgeAsync(CancellationToken cancellationToken)
+    {
+        var storage = Storage.Value!;
+        foreach (var store in new object?[] { storage.Ledgers, storage.Coordinator, Sink?.Invoke() }.OfType<IPurgingStore>())
+            await store.PurgeAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Without a network, no other process can read a local store.</summary>
     public Task WaitForReadersAsync(CancellationToken cancellationToken) =>

@@ -10,6 +10,8 @@ internal sealed class RemovalFeature : BookFeature, IHasQueries
     [
         new(PlaceRemovalQuery.Number, PlaceRemovalQuery.Read),
         new(RemovalsQuery.Number, RemovalsQuery.Read),
+        new(RemovalCheckQuery.Number, RemovalCheckQuery.Read),
+        new(RemovalMarksQuery.Number, RemovalMarksQuery.Read),
     ];
 
     public IEnumerable<Query> Queries => [RemovalQuery.Unfinished];
@@ -18,7 +20,10 @@ internal sealed class RemovalFeature : BookFeature, IHasQueries
     {
         var engine = book.Engine;
         var host = new RemovalHost(engine.Storage, engine.Services, engine.Local, engine.Client.Partitions, book,
-            engine.Plan.ReadModels.SendsTimers ? () => book.ReadModels.Opened().Sink : null);
+            engine.Plan.ReadModels.SendsTimers ? () => book.ReadModels.Opened().Sink : null) { Running = book };
+        parts.Places.AddRange(
+            new ParkedConsumers(book), new ParkedNotes(book), new StoredLetters(book), new QueuedTimers(host),
+            parts.Services.Add(new RemovedWarnings(book)), new OutsideCopies(book));
         var worker = parts.Services.Add(new RemovalWorker(host, parts));
         parts.Owned.Add(_ => worker.Owned());
         book.Findings.Report("removals", () => worker.Trouble);

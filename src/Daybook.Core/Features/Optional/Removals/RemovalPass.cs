@@ -1,6 +1,5 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
-using Daybook.Ledgers;
 
 namespace Daybook.Core.Features;
 
@@ -26,7 +25,9 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
         foreach (var partition in owned.FindAll(each => _runs.GetValueOrDefault(each) is { IsWaiting: true } run && run.Order == order))
             progress[partition.Value] = await EditAsync(store, order, partition, progress, cancellationToken).ConfigureAwait(false);
         var purging = owned.FindAll(each => progress[each.Value].Step == RemovalStep.Purge);
-        var error = purging is [var first, ..] ? await TryAsync(order, first, PurgeAsync, cancellationToken).ConfigureAwait(false) : null;
+        var error = purging is [var first, ..]
+            ? await TryAsync(order, first, host.PurgeAsync, cancellationToken).ConfigureAwait(false)
+            : null;
         foreach (var partition in purging)
         {
             progress[partition.Value] = progress[partition.Value] with
@@ -97,13 +98,6 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
             Failure ??= (order, partition, reason);
             return reason;
         }
-    }
-
-    private async ValueTask PurgeAsync(CancellationToken cancellationToken)
-    {
-        var storage = host.Storage.Value!;
-        foreach (var store in new object?[] { storage.Ledgers, storage.Coordinator, host.Sink?.Invoke() }.OfType<IPurgingStore>())
-            await store.PurgeAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private void Drop(PartitionId partition)

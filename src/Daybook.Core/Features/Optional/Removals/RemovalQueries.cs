@@ -9,16 +9,21 @@ internal sealed class PlaceRemovalQuery(PartitionId partition, RemovalOrder? ord
 {
     public const RpcKind Number = (RpcKind)100;
 
+    /// <summary>Daybook 0.6.0 reads it as an ordinary order.</summary>
+    private const byte Forced = 2;
+
     public override bool Writes => order is not null;
 
     public static PlaceRemovalQuery Read(ref RecordDecoder decoder) => new(
         new PartitionId(decoder.ReadCount()),
-        decoder.ReadByte() == 0 ? null : new RemovalOrder(decoder.ReadText(), decoder.ReadText(), decoder.ReadText()));
+        decoder.ReadByte() is var form and not 0
+            ? new RemovalOrder(decoder.ReadText(), decoder.ReadText(), decoder.ReadText()) { Force = form == Forced }
+            : null);
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
-        encoder.WriteByte(order is null ? (byte)0 : (byte)1);
+        encoder.WriteByte(order is null ? (byte)0 : order.Force ? Forced : (byte)1);
         if (order is null)
             return;
         encoder.WriteText(order.Id);

@@ -86,7 +86,8 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     private async ValueTask TakeRoundAsync(CancellationToken cancellationToken)
     {
         if (Progress.Step == RemovalStep.Journal)
-            await AsOwnerAsync(context.Owner, EditJournalAsync, cancellationToken).ConfigureAwait(false);
+            await AsOwnerAsync(context.Owner, removal.EditsRecords ? EditJournalAsync : EditPlacesAsync, cancellationToken)
+                .ConfigureAwait(false);
         if (Progress.Step != RemovalStep.Derived)
             return;
         context.Host.Services.Stale[context.Partition] = removal;
@@ -102,6 +103,15 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
         if (IsWaiting && Progress.Error is not null)
             await SaveAsync(Progress, cancellationToken).ConfigureAwait(false);
         _hasBegun = true;
+    }
+
+    private async ValueTask EditPlacesAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        await BeginAsync(owner, cancellationToken).ConfigureAwait(false);
+        await removal.EndAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var place in Places)
+            await place.EditAsync(owner, removal, cancellationToken).ConfigureAwait(false);
+        await SaveAsync(Progress with { Step = RemovalStep.Purge }, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask EditJournalAsync(PartitionOwner owner, CancellationToken cancellationToken)
@@ -129,7 +139,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
         await new TimerLedgerEdit(owner.Journal, removal).RunAsync(cancellationToken).ConfigureAwait(false);
         await removal.EndAsync(cancellationToken).ConfigureAwait(false);
         foreach (var place in Places)
-            await place.EditAsync(owner, removal, Job, cancellationToken).ConfigureAwait(false);
+            await place.EditAsync(owner, removal, cancellationToken).ConfigureAwait(false);
         context.Host.Services.Models.NoteRemoval(); // for the copies in dead letters
         await owner.Journal.DeleteReplacedAsync(cancellationToken).ConfigureAwait(false); // fails if there is a later owner
         await SaveAsync(Progress with { Step = RemovalStep.Purge }, cancellationToken).ConfigureAwait(false);

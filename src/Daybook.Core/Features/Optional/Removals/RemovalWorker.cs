@@ -38,7 +38,8 @@ internal sealed partial class RemovalWorker
             First = NextRun.WhenWoken, Time = host.Time, Backoff = s_pauses, StuckAfter = s_stuckAfter,
         };
         Places = parts.Places;
-        _pass = new RemovalPass(host, (order, partition) => NewRun(order, new RemovalContext(host, partition), parts.Places));
+        _pass = new RemovalPass(host, (order, partition) =>
+            new RemovalRun(order, Create(order, partition), new RemovalContext(host, partition), Store) { Job = _job!, Places = Places });
         _job = parts.Jobs.Start(options with { LogFailure = LogFailure }, StepAsync);
         if (host.Partitions is not LocalPartitionClient)
             _waking = parts.Jobs.Start(options with { Name = "removal-notices" }, WakeOthersAsync);
@@ -96,9 +97,10 @@ internal sealed partial class RemovalWorker
         return await Task.WhenAll(orders.Select(order => Store.StatusAsync(order, cancellationToken).AsTask())).ConfigureAwait(false);
     }
 
-    private RemovalRun NewRun(RemovalOrder order, RemovalContext context, List<IDataPlace> places) =>
+    /// <summary>What an order removes from a partition.</summary>
+    public Removal Create(RemovalOrder order, PartitionId partition) =>
         Kinds.TryGetValue(order.Kind, out var create)
-            ? new RemovalRun(order, create(order, context), context, Store) { Job = _job, Places = places }
+            ? create(order, new RemovalContext(_host, partition))
             : throw new DaybookException(ErrorCode.NewerFormat,
                 $"This version does not know removals of the kind '{order.Kind}'. Run the version that started it.");
 
@@ -130,7 +132,10 @@ internal sealed partial class RemovalWorker
             unfinished.AddRange(progress.Where(each => each.Step != RemovalStep.Done).Select(each => each with { Error = null }));
             if (!Array.TrueForAll(progress, each => each.Step == RemovalStep.Done))
                 continue;
-            await Store.CompleteAsync(order, () => _host.WaitForReadersAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+            foreach (var place in Places)
+                await place.FinishAsync(cancellationToken).ConfigureAwait(false);
+            Func<Task>? waitForReaders = Create(order, default).EditsRecords ? () => _host.WaitForReadersAsync(cancellationToken) : null;
+            await Store.CompleteAsync(order, waitForReaders, cancellationToken).ConfigureAwait(false);
             LogDone(_logger, order.Kind, order.Id);
         }
         if (_pass.Failure is { } failure)

@@ -19,7 +19,7 @@ internal sealed class EventShapesRpc(PartitionId partition) : RpcRequest<IReadOn
         {
             return await owners.QueryAsync(new EventShapesRpc(new(0)), cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.Corrupted && e.Message.Contains("its kind is", StringComparison.Ordinal))
+        catch (DaybookException e) when (IsUnknownKind(e))
         {
             return [];
         }

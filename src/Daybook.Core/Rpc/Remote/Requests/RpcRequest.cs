@@ -79,6 +79,10 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
     /// <summary>Whether the request is sent on to the next owner when the partition leaves this process while it runs.</summary>
     public virtual bool FollowsOwner => true;
 
+    /// <summary>Whether a request has failed because its receiver runs an earlier release, which does not know it.</summary>
+    public static bool IsUnknownKind(DaybookException error) =>
+        error.Code == ErrorCode.Corrupted && error.Message.Contains("its kind is", StringComparison.Ordinal);
+
     /// <summary>Describes the application's types that the request carries; null if it has none.</summary>
     public virtual IntroductionRpc? Introduction() => null;
 

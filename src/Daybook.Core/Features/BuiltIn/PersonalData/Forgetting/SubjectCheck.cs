@@ -1,19 +1,19 @@
 using Daybook.Diagnostics;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Keeps a wrong name from passing for a subject without data. Somebody who has no data yet can still be forgotten.</summary>
-internal sealed partial class SubjectCheck(CheckedBook book)
+/// <summary>Keeps a wrong name from passing for a subject without data.</summary>
+internal sealed class SubjectCheck(CheckedBook book)
 {
+    /// <returns>False if the book has neither a key nor a stream of that name, although it could have.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no personal data can belong to the name.</exception>
-    public async ValueTask RequireAsync(StreamId subject, bool isErasure, CancellationToken cancellationToken)
+    public async ValueTask<bool> RequireAsync(StreamId subject, CancellationToken cancellationToken)
     {
         var model = book.Models.Now;
         var (personal, keys) = (model.Codec.Personal, model.Codec.Personal.RequiredKeys);
         var stored = await keys.Store.FindAsync([subject.Value], cancellationToken).ConfigureAwait(false);
         if (stored.Any(key => key.ForgottenAt is null) || keys.IsLost(subject.Value) || SubjectKeyRing.IsOwn(subject.Value))
-            return;
+            return true;
         var category = subject.Value.Split('/')[0];
         var known = personal.Types.Concat(personal.Values?.Types ?? []).SelectMany(type => type.SubjectCategories)
             .Union(model.Aggregates.Where(each => each.Dependency is not KeyDependency { IsSubject: false }).Select(each => each.Category))
@@ -27,8 +27,8 @@ internal sealed partial class SubjectCheck(CheckedBook book)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The book has no key for this subject, and '{category}' is not a category of data subjects. Use the category in " +
                 $"[DataSubject], or that of the aggregate if its events name no subject. The book has: {Spelling.List(known)}.");
-        if (isErasure && stored.Count == 0)
-            LogNoKey(book.Logger, category);
+        return stored.Count > 0 || !personal.IsActive || book.Models.Tombstones.Has(subject.Value)
+            || await book.Partitions.KeptEventsAsync(subject, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<bool> HasRawStreamsAsync(StreamId subject, string category, CancellationToken cancellationToken) =>
@@ -36,8 +36,4 @@ internal sealed partial class SubjectCheck(CheckedBook book)
             ? await book.Partitions.ReadEventsAsync(subject, null, ReadDirection.Backwards, cancellationToken).AnyAsync(cancellationToken)
                 .ConfigureAwait(false)
             : await book.StreamsAsync(category, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
-
-    [LoggerMessage(1504, LogLevel.Warning,
-        "ForgetAsync found no key for a subject of the category '{Category}', so it erases nothing. Check the id and the tenant's scope")]
-    private static partial void LogNoKey(ILogger logger, string category);
 }

@@ -52,6 +52,12 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
 
     public static bool IsOwn(string subject) => subject.StartsWith(OwnPrefix, StringComparison.Ordinal);
 
+    public static void RequireSubject(string subject)
+    {
+        if (IsOwn(subject))
+            throw new DaybookException(ErrorCode.InvalidArgument, $"'{subject}' is not a data subject; this key is reserved for the book.");
+    }
+
     public static SubjectKey NewKey(string subject) => new(subject, RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>Serves a book that is being opened. The store may have been replaced since the last one was closed.</summary>
@@ -126,8 +132,7 @@ internal sealed class SubjectKeyRing(Func<ISubjectKeyStore> findStore)
     /// <summary>Erases a key from the store.</summary>
     public async ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken)
     {
-        if (IsOwn(subject))
-            throw new DaybookException(ErrorCode.InvalidArgument, $"'{subject}' is not a data subject; this key is reserved for the book.");
+        RequireSubject(subject);
         return await EraseInStoreAsync(subject, at, cancellationToken).ConfigureAwait(false);
     }
 

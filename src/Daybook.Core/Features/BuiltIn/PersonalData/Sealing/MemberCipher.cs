@@ -128,7 +128,8 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
         }
     }
 
-    private static string SubjectOf(PersonalType type, int subject, object @event, StreamId stream)
+    /// <summary>The stored name of one of an event's <see cref="PersonalType.Subjects"/>.</summary>
+    public static string SubjectOf(PersonalType type, int subject, object @event, StreamId stream)
     {
         try
         {

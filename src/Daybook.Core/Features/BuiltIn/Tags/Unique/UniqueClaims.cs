@@ -106,7 +106,7 @@ internal sealed class UniqueClaims(DecisionDraft draft)
         var isLocked = draft.TryConsult(new Target(new StreamId(owner), change.Model, Required: false), out var state);
         if (change.Rule.ValueOf(state, out _) != change.Value)
             return isLocked;
-        draft.Rejection ??= change.Rule.Refuse(change.Model, change.Value);
+        draft.Rejection ??= change.Rule.Refuse(change.Model);
         return false;
     }
 

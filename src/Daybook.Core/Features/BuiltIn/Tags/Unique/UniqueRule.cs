@@ -92,8 +92,6 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
         (IsHashed(claim) ? "#" : "~") + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(claim.Value)), 0, 16),
         ScopeOf(claim));
 
-    /// <summary>The rejection of a value that another aggregate has. It is recorded, so it does not quote personal data.</summary>
-    public Rejection Refuse(AggregateModel aggregate, string value) => Decision.Reject(reason, aggregate.HoldsPersonalData
-        ? $"Another '{aggregate.Category}' has this {property}."
-        : $"Another '{aggregate.Category}' has the {property} '{value}'.");
+    /// <summary>The rejection of a value that another aggregate has. No removal of that one could find it, so it quotes no value.</summary>
+    public Rejection Refuse(AggregateModel aggregate) => Decision.Reject(reason, $"Another '{aggregate.Category}' has this {property}.");
 }

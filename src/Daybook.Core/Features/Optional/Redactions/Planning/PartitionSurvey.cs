@@ -31,7 +31,6 @@ internal sealed class PartitionSurvey(RedactionScope scope, IReadOnlyList<IDataP
             throw new DaybookException(ErrorCode.Unavailable, $"Partition {owner.Id} was rewritten while it was searched. Try again.", e);
         }
         scope.Findings = _findings;
-        await new LetterRedaction(scope).RunAsync(cancellationToken).ConfigureAwait(false);
         foreach (var place in places)
             await place.SurveyAsync(owner, this, cancellationToken).ConfigureAwait(false);
         if (scope.Encrypted.Unreadable > 0)

@@ -58,6 +58,8 @@ internal sealed class RedactionPlanner(
             throw new DaybookException(ErrorCode.InvalidArgument, "Specify the name of each field to redact.");
         if (string.IsNullOrWhiteSpace(request.Reason) || request.Reason.Length > MostReasonChars)
             throw new DaybookException(ErrorCode.InvalidArgument, $"Specify a reason of 1 to {MostReasonChars} characters.");
+        if (request is { IncludeDoubtful: true, ExcludeDoubtful: true })
+            throw new DaybookException(ErrorCode.InvalidArgument, "Either include the doubtful matches or exclude them, not both.");
         WellFormed.Check(request.Reason + request.User, "The reason");
     }
 
