@@ -26,6 +26,8 @@
   href: redaction.md
 - name: Deleting an aggregate
   href: deletion.md
+- name: What a removal reaches
+  href: removed-data.md
 - name: Procedures
 - name: Runbooks
   href: ../runbooks/README.md

@@ -48,6 +48,23 @@ public sealed class PartsTests
     }
 
     [Fact]
+    public async Task Removal_drops_the_warnings_that_may_quote_its_data()
+    {
+        await using var shop = await RunningShop.StartAsync();
+        await shop.SendAsync(new Order("ink", 5));
+        var logger = shop.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Daybook.Somewhere");
+#pragma warning disable CA1848 // the logger of a test
+        logger.LogWarning("Before the removal");
+
+        await shop.Book.Admin.DeleteAggregatesAsync([new StreamId("stock/ink")]);
+
+        Assert.DoesNotContain("Before the removal", $"{await shop.GetAsync("api/parts")}", StringComparison.Ordinal);
+        logger.LogWarning("After the removal");
+#pragma warning restore CA1848
+        Assert.Contains("After the removal", $"{await shop.GetAsync("api/parts")}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Partition_is_shown_with_its_projections_and_ledgers()
     {
         await using var shop = await RunningShop.StartAsync();

@@ -70,10 +70,10 @@ public sealed class AggregateDeletionTests
             Stays: squad/red keeps its copies of the events of member/ann: 1.
             Stays: Readers, projections and dead letters still get the events that other aggregates keep.
             Stays: A unique value of member/ann becomes free. Its claim keeps its name, member.email/ann@example.org.
-            Stays: Other aggregates keep their side of shared commands, with its metadata. Their results may stay too.
-            Stays: The book keeps each aggregate's name, the ids and times of its commands, and those that recorded no event.
-            Stays: Your projections keep their data unless they handle AggregateDeleted.
-            Stays: Earlier backups keep everything, and so do read models that are paused or that no process runs any more.
+            Stays: Other aggregates keep their side of shared commands, with its metadata.
+            Stays: The book keeps each aggregate's name, and the ids and times of its commands.
+            Not reached: Earlier backups, exports and clones keep the data.
+            Not reached: So may your logs and traces, and the stores' own logs, standbys and freed disk blocks.
             """.ReplaceLineEndings("\n"), report.ToString());
         Assert.Equal(heads, club.Book.Partitions.Select(each => each.Head));
         await club.AcceptAsync(club.North, new Reward("ann", 1));
@@ -132,7 +132,7 @@ public sealed class AggregateDeletionTests
     {
         await club.AcceptAsync(club.Book, s_ann, s_bob, new Reward("ann", Secret), new Promise("ann", Secret, 9000));
         var client = new DeletionClient(club.Book.Client, default);
-        await client.PlaceAsync(client.Plan(s_annOnly, "ada"), default);
+        await client.PlaceAsync(client.Plan(s_annOnly, "ada", force: false), default);
 
         var interruptions = 0;
         for (; await club.Book.Client.Removals.ListAsync(default) is [_, ..] && interruptions < 100; interruptions++)

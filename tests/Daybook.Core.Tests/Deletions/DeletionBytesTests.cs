@@ -42,7 +42,7 @@ public sealed class DeletionBytesTests
     [Fact]
     public void Edited_record_keeps_its_id_time_and_versions_and_is_edited_once() => ClubBook.Run(club =>
     {
-        var editor = new DeletedContent(["a/1"], club.Book.Client.Models).Editor;
+        var editor = new DeletedContent(["a/1"], club.Book.Client.Models, local: []).Editor;
         using var record = new RecordEncoder();
         using var edited = new RecordEncoder();
         using var again = new RecordEncoder();

@@ -43,7 +43,7 @@ public sealed class DoubtfulMatchTests
         await book.Send(new Label("1", Wrong));
         await book.Send(new Confirm("1", suffix));
 
-        var report = await book.Admin.RedactAsync(s_request with { IncludeDoubtful = includes });
+        var report = await book.Admin.RedactAsync(s_request with { IncludeDoubtful = includes, ExcludeDoubtful = !includes });
 
         Assert.Equal(expected, await TimerAsync(book));
         Assert.Equal(expected.StartsWith(Wrong, StringComparison.Ordinal) ? 1 : 0, report.Doubtful.Count);

@@ -40,7 +40,7 @@ public sealed class UniqueTests
         Assert.Equal(7, outcomes.Count(outcome => outcome is Outcome.Accepted));
         var refused = outcomes.OfType<Outcome.Rejected>().First();
         Assert.Equal("email-taken", refused.Reason);
-        Assert.Matches("^Another 'member' has the Email '[0-6]@example.org'.$", refused.Detail);
+        Assert.Equal("Another 'member' has this Email.", refused.Detail);
         Assert.Equal(7, await book.Streams.ReadAllAsync().CountAsync()); // claims are no events of the application
     }
 

@@ -122,6 +122,7 @@ internal sealed class PublicReaders(MarkedBook book)
             (List<JournalOffset>, _) => [new JournalOffset(0)],
             (List<Outcome.Accepted>, _) => [await book.Control.In(book.Book).OutcomeOfAsync(book.Control.Commands[0].Id)],
             (List<RedactionRequest>, _) => [new RedactionRequest(population.Stream, [1], [new("fee")], "A look")],
+            (List<RemovalOptions>, _) => [new RemovalOptions { Force = true }],
             (List<int>, "maxRecords") => [10_000],
             (List<string>, "name") => [method.Name == "ParkedAsync" ? Population.Subscription : $"{Guid.NewGuid():N}"],
             (List<string>, "category") => ["firm", "patron", "desk"],

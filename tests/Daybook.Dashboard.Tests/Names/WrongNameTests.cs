@@ -31,7 +31,7 @@ public sealed class WrongNameTests
             shop.Book, shop.Book.Streams, shop.Book.Admin, shop.Services.GetRequiredService<IProjections>(),
             shop.Services.GetRequiredService<IDeadLetters>(), shop.Services.GetRequiredService<IPersonalData>(),
             await shop.SendAsync(new Order("tea", 1)), Wrong, StreamId.For(Wrong, "tea"), new EventFilter { Category = Wrong },
-            new CommandId(Guid.NewGuid()), new StreamVersion(1), new Position[1],
+            new CommandId(Guid.NewGuid()), new StreamVersion(1), new Position[1], new RemovalOptions(),
         ];
         var (calls, silent) = (Calls().ToList(), new List<string>());
 

@@ -36,7 +36,7 @@ internal sealed class PinBoard : IDataPlace
     public async Task<JsonObject> ReadAsync(CancellationToken cancellationToken = default) =>
         (await s_record.ReadAsync(_book.Storage.Value!, cancellationToken))?.AsObject() ?? [];
 
-    public async ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, Job job, CancellationToken cancellationToken)
+    public async ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, CancellationToken cancellationToken)
     {
         var map = _book.Client.Partitions.Map;
         foreach (var (stream, body) in (await ReadAsync(cancellationToken)).Where(pin => map.Of(new StreamId(pin.Key)) == owner.Id))

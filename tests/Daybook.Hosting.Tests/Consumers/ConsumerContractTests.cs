@@ -22,7 +22,8 @@ public sealed class ConsumerContractTests
     public async Task No_event_of_a_tenant_arrives_after_its_deletion(string subject)
     {
         await using var bed = await ConsumerBed.StartAsync(subject);
-        Assert.DoesNotContain(Secret, await AfterRemovalAsync(bed, "north", () => bed.Book.Admin.DeleteTenantAsync("north").AsTask()));
+        Assert.DoesNotContain(
+            Secret, await AfterRemovalAsync(bed, "north", () => bed.Book.Admin.DeleteTenantAsync("north", PastHeld(bed)).AsTask()));
     }
 
     [Theory, MemberData(nameof(All))]
@@ -30,7 +31,8 @@ public sealed class ConsumerContractTests
     {
         await using var bed = await ConsumerBed.StartAsync(subject);
         StreamId[] streams = [new("note/card")];
-        Assert.DoesNotContain(Secret, await AfterRemovalAsync(bed, null, () => bed.Book.Admin.DeleteAggregatesAsync(streams).AsTask()));
+        Assert.DoesNotContain(
+            Secret, await AfterRemovalAsync(bed, null, () => bed.Book.Admin.DeleteAggregatesAsync(streams, PastHeld(bed)).AsTask()));
     }
 
     [Theory, MemberData(nameof(All))]
@@ -226,4 +228,7 @@ public sealed class ConsumerContractTests
         await bed.SeenAsync("end");
         return bed.Seen;
     }
+
+    /// <summary>A consumer that is held throughout a deletion would refuse it.</summary>
+    private static RemovalOptions PastHeld(ConsumerBed bed) => new() { Force = !bed.Subject.Kind.Has(ConsumerTraits.HoldsDeletion) };
 }

@@ -128,20 +128,12 @@ public sealed class OutboxRemovalTests
         await SideEffectRecord.TurnOffAsync(club.Book.Storage.Value!.Coordinator, BookNaming.Exact, club.Book.Level.Value, default);
         await club.StartAsync();
         var removal = new OutboxRemoval(club.Book, club.Book.Features.Services.Find<BookOutboxes>()!);
+        var deletion = club.Book.Removals.Create(new DeletionPlan(["diary/ann"], null, default).ToOrder(), BookOutboxes.Lead);
 
         var error = await Assert.ThrowsAsync<DaybookException>(
-            () => removal.EditAsync(club.Book.OwnerOf(BookOutboxes.Lead), new Eraser(), null!, default).AsTask());
+            () => removal.EditAsync(club.Book.OwnerOf(BookOutboxes.Lead), deletion, default).AsTask());
 
         Assert.Matches("copy of a book", error.Message);
         Assert.Single(await club.RowsAsync());
-    }
-
-    private sealed class Eraser : IDataEditor
-    {
-        public bool DeletesTenant => false;
-
-        public bool IsStale(string stream) => true;
-
-        public ValueTask<byte[]?> EditAsync(StreamId stream, byte[] json, CancellationToken cancellationToken) => default;
     }
 }

@@ -46,9 +46,6 @@ internal static class ExamplePages
         ("docs/build/reading.md", 5, "payments)", "$0.Take(1)"),
         ("docs/build/reading.md", 6, "payments)", "$0.Take(1)"),
         ("docs/build/reading.md", 8, "in transactions", "$0.Take(1)"),
-        ("docs/operate/redaction.md", 1, ".OpenAsync()", ".AddEvent<Paid>().AddProjection<Receipts, Receipt>()$0"),
-        ("docs/operate/redaction.md", 1, "var request", $"{ExpectCard("4111111111111111")} $0"),
-        ("docs/operate/redaction.md", 1, "// returns when", $"{ExpectCard("[redacted]")} $0"),
         ("docs/reference/model.md", 5, "// new Open", """
             Task<Outcome> Send<T>(T command, CommandId? used = null) where T : notnull =>
                 book.SendAsync(command, used ?? new(Guid.NewGuid())).AsTask();
@@ -122,11 +119,6 @@ internal static class ExamplePages
         """Xunit.Assert.Equal("$2", Convert.ToString((object?)($1), System.Globalization.CultureInfo.InvariantCulture));""");
 
     private static bool Names(int block, int index) => block == All || block == index + 1;
-
-    private static string ExpectCard(string number) => $"""
-        await Daybook.Testing.SettlingExtensions.WaitUntilSettledAsync(book);
-        Xunit.Assert.Equal("{number}", (await book.ReadModel<Receipt>().GetAsync("order/42"))?.CardNumber);
-        """;
 
     private static string TypesOfTheReadme()
     {

@@ -37,7 +37,7 @@ internal sealed class Deletions(Life life)
         var balance = await BalanceAsync(Partner);
         var client = new DeletionClient(Deployment.Book.Client, TenantScope.Named(s_scope.Tenant!));
         var paying = Task.WhenAll(Enumerable.Range(0, random.Next(12)).Select(PayAsync));
-        await client.PlaceAsync(client.Plan(streams, user: null), default);
+        await client.PlaceAsync(client.Plan(streams, user: null, force: false), default);
         balance += (await paying).Sum();
         await Deployment.Scheduler.YieldAsync();
         var removal = new Redactions(life);

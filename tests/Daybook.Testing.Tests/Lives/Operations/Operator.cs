@@ -6,6 +6,9 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>Carries out the steps of a life, on the book and on the model.</summary>
 internal sealed class Operator(Life life)
 {
+    /// <summary>A customer may be forgotten before the shop has any data about them.</summary>
+    private static readonly RemovalOptions s_forced = new() { Force = true };
+
     private readonly Processes _processes = new(life);
     private readonly Copies _copies = new(life);
     private readonly Repartitions _repartitions = new(life);
@@ -97,7 +100,7 @@ internal sealed class Operator(Life life)
     {
         await life.Clients.RetryAsync(random);
         foreach (var scope in Scope.All.Where(scope => life.Forgotten[scope] > 0))
-            await scope.PersonalDataIn(Deployment.Book).ForgetAsync(Customers.StreamOf(life.Forgotten[scope] - 1));
+            await scope.PersonalDataIn(Deployment.Book).ForgetAsync(Customers.StreamOf(life.Forgotten[scope] - 1), s_forced);
     }
 
     /// <summary>The other scopes keep their customer with the same key.</summary>
@@ -105,7 +108,7 @@ internal sealed class Operator(Life life)
     {
         var customer = life.Forgotten[scope];
         life.Forgotten = life.Forgotten.SetItem(scope, customer + 1);
-        await scope.PersonalDataIn(Deployment.Book).ForgetAsync(Customers.StreamOf(customer));
+        await scope.PersonalDataIn(Deployment.Book).ForgetAsync(Customers.StreamOf(customer), s_forced);
     }
 
     /// <summary>An outage of the payment service and the broker lasts until the next such step. Meanwhile their work piles up.</summary>

@@ -46,7 +46,7 @@ internal sealed class Redactions(Life life)
         if (await SearchAsync(life, [chosen.Card]) == "")
             throw new DifferenceException([new Difference("search", $"for {chosen.Card}", "its ledger", "nothing")]);
         var replacement = s_replacements[random.Next(s_replacements.Length)];
-        if (!await TryStartAsync(new RedactionRequest(stream, [version], [new("card", replacement)], "PCI")))
+        if (!await TryStartAsync(new RedactionRequest(stream, [version], [new("card", replacement)], "PCI") { ExcludeDoubtful = true }))
             return false;
         life.Expected.Redacted = life.Expected.Redacted.Add(chosen.Card, replacement ?? "[redacted]");
         for (var left = random.Next(3); left > 0; left--)

@@ -77,7 +77,7 @@ internal sealed partial class AggregateRemoval(RemovalOrder order, DeletionPlan 
     /// </summary>
     private async ValueTask WaitForLateEventsAsync(CancellationToken cancellationToken)
     {
-        var late = new UnhandledEvents(Host.Running, context.Owner,
+        var late = new UnhandledEvents(Host.Running, context.Owner, order.Force,
             recorded => recorded.Metadata.Time > plan.At && Content.Has(recorded.Stream.Value) && Deletes(recorded));
         foreach (var consumer in await Backlog.ListAsync(Host.Running, context.Partition, cancellationToken).ConfigureAwait(false))
         {

@@ -11,13 +11,6 @@ namespace Daybook.Core.Features;
 /// forgetting changes only errors.</summary>
 internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPlace
 {
-    public async ValueTask CheckAsync(
-        PartitionOwner owner, RemovalScope scope, IRemovalFindings findings, CancellationToken cancellationToken)
-    {
-        if (owner.Id == BookOutboxes.Lead && scope is { Force: true, Kind: not RemovalKind.Forgetting })
-            (await outboxes.DescribeMissingAsync(cancellationToken).ConfigureAwait(false)).ForEach(findings.Remains);
-    }
-
     public async ValueTask EditAsync(PartitionOwner owner, IDataEditor editor, CancellationToken cancellationToken)
     {
         if (owner.Id != BookOutboxes.Lead)
@@ -54,8 +47,15 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
             throw new DaybookException(ErrorCode.Unavailable, missing);
         foreach (var (name, table) in outboxes.Tables)
         {
-            await EditRowsAsync(table, editor, cancellationToken).ConfigureAwait(false);
-            await outboxes.RelayOf(name).DrainAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await EditRowsAsync(table, editor, cancellationToken).ConfigureAwait(false);
+                await outboxes.RelayOf(name).DrainAsync(cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception e) when (editor.Scope.Force && e is not DaybookException && !cancellationToken.IsCancellationRequested)
+            {
+                // The search after a forced removal names the table, or the rows that are left.
+            }
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
                 "other book uses its outbox table. Then delete the row, or run 'daybook side-effects on'.");
     }
 
-    /// <returns>Null for an unreadable row that the deletion of a tenant does not concern.</returns>
+    /// <returns>Null for an unreadable row that the deletion of a tenant does not concern, or a forced removal passes.</returns>
     private OutboxEntry? Parse(OutboxRow row, IDataEditor editor)
     {
         try
@@ -100,8 +100,8 @@ internal sealed class OutboxRemoval(Book book, BookOutboxes outboxes) : IDataPla
         catch (DaybookException e)
         {
             var tenants = book.Client.Models.Tenants;
-            if (editor.Scope.Kind == RemovalKind.Tenant
-                && !tenants.Names.Any(name => tenants.IsDeleted(name) && row.Content.Contains(name, StringComparison.Ordinal)))
+            if (editor.Scope.Force || (editor.Scope.Kind == RemovalKind.Tenant
+                && !tenants.Names.Any(name => tenants.IsDeleted(name) && row.Content.Contains(name, StringComparison.Ordinal))))
                 return null;
             throw new DaybookException(e.Code, $"The row '{row.Key}' cannot be read. {e.Message}", e);
         }

@@ -63,7 +63,8 @@ internal sealed class RedactionClient(
             await search.RunAsync(cancellationToken).ConfigureAwait(false);
             return report with
             {
-                Remains = [.. report.Remains.Union(search.Remains)], Unreachable = [.. report.Unreachable.Union(later.Unreachable())],
+                Remains = [.. report.Remains.Union(search.Remains).Union(request.Force ? search.Changes : [])],
+                Unreachable = [.. report.Unreachable.Union(later.Unreachable())],
             };
         }
     }

@@ -74,7 +74,7 @@ internal sealed record Backlog(
     {
         var (name, _) = subscription;
         var filter = subscription.Filter;
-        var types = filter?.Types is { } named ? book.Client.Models.Now.Codec.Versions.Expand(named.ToHashSet(StringComparer.Ordinal)) : null;
+        var types = filter?.Types is { } named ? book.Model.Codec.Versions.Expand(named.ToHashSet(StringComparer.Ordinal)) : null;
         return new(NameOfSubscription(name), $"Subscription '{name}'", (events, _) => new(events.Count(Gets)), LookAsync)
         {
             SpansPartitions = true,
@@ -82,7 +82,8 @@ internal sealed record Backlog(
 
         bool Gets(RecordedEvent recorded) => (types?.Contains(recorded.Type) ?? !EngineEvents.Has(recorded.Type))
             && (filter?.Tenant is null || TenantScope.Named(filter.Tenant).Contains(recorded.Stream))
-            && (recorded.Tags ?? [recorded.Stream.Value]).Any(each => each.StartsWith(filter?.StreamPrefix ?? "", StringComparison.Ordinal));
+            && (recorded.Tags ?? [recorded.Stream.Value])
+                .Any(each => each.StartsWith(filter?.StreamPrefix ?? "", StringComparison.Ordinal));
 
         async ValueTask<(JournalOffset, string?)> LookAsync(CancellationToken token)
         {

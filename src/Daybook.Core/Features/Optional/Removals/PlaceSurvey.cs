@@ -46,7 +46,8 @@ internal sealed class PlaceSurvey(Book book, PartitionOwner owner, Removal remov
             var caller = Array.Find(callers, each => each.Consumer == consumer.Name
                 && (each.IsCertain || removal.Deletes(new StreamId(each.Stream)))
                 && (consumer.SpansPartitions || each.Partition == owner.Id.Value));
-            var events = new UnhandledEvents(book, owner, recorded => IsDeletedNow(recorded) && caller?.HasReached(recorded) != true);
+            var events = new UnhandledEvents(
+                book, owner, removal.Scope.Force, recorded => IsDeletedNow(recorded) && caller?.HasReached(recorded) != true);
             if (caller is null && !IsDeletedToo(consumer))
                 waits.Add(events.WaitAsync(consumer, cancellationToken));
             else if (caller is not null && await events.ExistAsync(consumer, cancellationToken).ConfigureAwait(false))

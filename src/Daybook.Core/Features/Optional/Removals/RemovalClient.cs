@@ -30,8 +30,11 @@ internal sealed class RemovalClient(IPartitionClient partitions, Scheduler sched
     /// <summary>Adds what a forced order has passed over that the check before it did not find.</summary>
     public async ValueTask CheckAgainAsync(RemovalOrder order, RemovalFindings findings, CancellationToken cancellationToken)
     {
-        if (order.Force)
-            findings.Obstacles.AddRange((await AskAllAsync(new(order, []), cancellationToken).ConfigureAwait(false)).Unreachable());
+        if (!order.Force)
+            return;
+        var left = await AskAllAsync(new(order, []), cancellationToken).ConfigureAwait(false);
+        left.Counts.Remove(ErasedErrors.Kind); // they are newer than the removal
+        findings.Obstacles.AddRange(left.Unreachable().Concat(left.Removed().Select(each => $"Not removed: {each}")));
     }
 
     /// <summary>Stores an order. From then on it is carried out, whatever becomes of the caller.</summary>

@@ -8,15 +8,15 @@ namespace Daybook.Core.Features;
 /// <summary>Waits until the consumers of a partition have handled the events that are about to be deleted.</summary>
 /// <param name="book">The book.</param>
 /// <param name="owner">The partition.</param>
+/// <param name="force">Whether the removal is forced, and so gives up on a consumer sooner.</param>
 /// <param name="isDeleted">Selects the events.</param>
-internal sealed class UnhandledEvents(Book book, PartitionOwner owner, Func<RecordedEvent, bool> isDeleted)
+internal sealed class UnhandledEvents(Book book, PartitionOwner owner, bool force, Func<RecordedEvent, bool> isDeleted)
 {
     private const int RecordsAtOnce = 512;
 
-    /// <summary>A consumer that makes progress may take any time.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(250));
 
+    private readonly TimeSpan _patience = TimeSpan.FromSeconds(force ? 1 : 10);
     private readonly JournalOffset _head = owner.Feed.Head;
     private readonly TimeProvider _clock = book.Scheduler.RunningClock(book.Time);
 
@@ -30,7 +30,7 @@ internal sealed class UnhandledEvents(Book book, PartitionOwner owner, Func<Reco
         var moved = _clock.GetTimestamp();
         for (var looks = 1; next <= last; looks++)
         {
-            if (halt is not null || _clock.GetElapsedTime(moved) >= s_patience)
+            if (halt is not null || _clock.GetElapsedTime(moved) >= _patience)
                 return $"{consumer.Label} {halt ?? "makes no progress"}, and has not handled all events that are deleted.";
             Subscriber.SaveNow(book.Jobs, Backlog.SubscriptionOf(consumer.Name));
             await book.Scheduler.DelayAsync(s_pauses.After(looks), _clock, cancellationToken).ConfigureAwait(false);

@@ -33,9 +33,9 @@ internal static class ExposedValues
         {
             try
             {
-                var body = recorded.Data.Span;
-                return read is null ? recorded.Stream.Value : MemberCipher.SubjectOf(
-                    type, index, codec.Deserialize(type.Type, SealedBody.Is(body) ? MemberCipher.Erase(type, body) : body), recorded.Stream);
+                var body = SealedBody.Is(recorded.Data.Span) ? MemberCipher.Erase(type, recorded.Data.Span) : recorded.Data.Span;
+                return read is null ? recorded.Stream.Value
+                    : MemberCipher.SubjectOf(type, index, codec.Deserialize(type.Type, body), recorded.Stream);
             }
             catch (DaybookException)
             {

@@ -49,10 +49,11 @@ internal sealed class QueuedTimers(RemovalHost host) : IDataPlace
         await foreach (var page in queue.PagesAsync(cancellationToken).ConfigureAwait(false))
         {
             foreach (var some in EventsOf(await editor.EditAsync(page, cancellationToken).ConfigureAwait(false)).Chunk(RecordsAtOnce))
-                await Task.WhenAll(some.Select(each => context.RecordAsync(each, $"{host.Scheduler.NewId():N}", cancellationToken).AsTask()))
-                    .ConfigureAwait(false);
+                await Task.WhenAll(some.Select(RecordAsync)).ConfigureAwait(false);
         }
         await CatchUpAsync(owner, cancellationToken).ConfigureAwait(false); // the purge must find the rows changed
+
+        Task RecordAsync(object change) => context.RecordAsync(change, $"{host.Scheduler.NewId():N}", cancellationToken).AsTask();
     }
 
     private static IEnumerable<object> EventsOf(List<TimerRow> changed) =>

@@ -1,0 +1,121 @@
+using Daybook.Core.Log;
+using Daybook.Core.Tests.Tenants;
+using Daybook.Reactions;
+using Daybook.Servers;
+
+namespace Daybook.Core.Tests.Removals;
+
+/// <summary>What other commands, timers and errors have of a deleted aggregate.</summary>
+[Slow]
+public sealed class DeletedCopyTests
+{
+    private const int Secret = 7_654_325;
+    private const string Digits = "7654325";
+
+    private static readonly Join s_ann = new("ann", "ann@example.org", "red");
+    private static readonly Join s_bob = new("bob", "bob@example.org", "red");
+    private static readonly StreamId[] s_annOnly = [new("member/ann")];
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void Results_that_may_come_from_it_go_and_all_others_stay(bool isTruncated) => ClubBook.Run(async club =>
+    {
+        Join[] others = [.. Enumerable.Range(0, 12).Select(i => new Join($"m{i}", $"m{i}@example.org", "blue"))];
+        await club.AcceptAsync(club.Book, [s_ann, s_bob, new Reward("ann", Secret), .. others]);
+        object[] own = [new Ask("ann"), new Tally("ann"), new Peek("bob", "ann"), new Peek("ann", "bob")];
+        var sent = own.Concat(others.SelectMany(each => new object[] { new Ask(each.Member), new Tally(each.Member) }))
+            .Select(command => (Command: command, Id: club.NewId())).ToList();
+        foreach (var (command, id) in sent)
+            Assert.NotNull(await ResultAsync(club, command, id));
+        if (isTruncated)
+            await TruncateAsync(club);
+
+        await club.Book.Admin.DeleteAggregatesAsync(s_annOnly);
+
+        foreach (var (command, id) in sent)
+            Assert.Equal(own.Contains(command) ? null : "has 0", await ResultAsync(club, command, id));
+        Assert.Empty(await club.SearchAsync(Digits));
+        Assert.All(await club.Book.Streams.ReadAllAsync().ToListAsync(),
+            each => Assert.NotEqual(true, each.Recorded.Metadata.Headers?.ContainsKey(ResultSources.Header)));
+    }, book => book.AddHandlers(typeof(DeskHandlers)).Configure(options => options.CommandWindow = 1000));
+
+    [Fact]
+    public void Timers_that_need_it_end_without_a_trace_and_those_that_do_not_still_fire() => new Desk().Run(async club =>
+    {
+        await club.AcceptAsync(club.North, s_ann, s_bob, new Pledge("bob", "ann", Secret), new Pledge("bob", "ann", Secret),
+            new Greet("bob", "ann", 5, IsDue: false));
+        await club.AcceptAsync(club.Book, s_ann, s_bob, new Pledge("bob", "ann", 2));
+
+        await club.North.Admin.DeleteAggregatesAsync(s_annOnly);
+
+        Assert.Empty(await club.SearchAsync(Digits));
+        await club.ReopenAsync();
+        await club.PassAsync(4000);
+        Assert.Equal([5, -2], await ClubBook.PointsAsync("bob", club.North, club.Book));
+        Assert.Empty((await club.North.RejectionsOfAsync<Member>("bob")).Commands);
+    });
+
+    [Fact]
+    public void Error_of_another_aggregates_letter_is_cleared_within_the_tenant()
+    {
+        var desk = new Desk { MaxAttempts = 1, Then = GiveUp.DeadLetter };
+        desk.Run(async club =>
+        {
+            await club.AcceptAsync(club.North, s_ann, s_bob, new Reward("ann", Secret));
+            await club.AcceptAsync(club.Book, s_ann, s_bob);
+            await club.PassAsync(1);
+            desk.Work = async context => throw new IOException($"Ann has {(await context.Book.ReadAsync<Member>("ann")).State!.Points}.");
+            await club.AcceptAsync(club.North, new Reward("bob", 1));
+            await club.AcceptAsync(club.Book, new Reward("bob", 1));
+            await club.PassAsync(1);
+
+            await club.North.Admin.DeleteAggregatesAsync(s_annOnly);
+
+            Assert.Equal([ErasedErrors.Text, "Ann has 0."], (await club.Book.DeadLetters.ListAsync()).Select(letter => letter.Error));
+            Assert.Empty(await club.SearchAsync(Digits));
+        });
+    }
+
+    [Fact]
+    public void Rows_and_letters_of_the_outbox_that_need_it_go()
+    {
+        var outbox = new MemoryOutbox();
+        ClubBook.Run(async club =>
+        {
+            await club.AcceptAsync(club.North, s_ann, s_bob);
+            await outbox.QueueAsync(club.North, new Give("ann", "nobody", Secret));
+            await outbox.QueueAsync(club.North, new Give("bob", "nobody", 1));
+            await club.PassAsync(5);
+            await club.Book.Admin.SuspendTenantAsync("north");
+            await outbox.QueueAsync(club.North, new Give("bob", "ann", Secret));
+            await outbox.QueueAsync(club.North, new Reward("bob", 2));
+
+            var report = await club.North.Admin.DeleteAggregatesAsync(s_annOnly);
+
+            Assert.Equal(["Commands in the outbox: 1.", "Dead letters of the outbox: 1."], report.Removed);
+            Assert.DoesNotContain(Digits, Assert.Single(outbox.Contents), StringComparison.Ordinal);
+            Assert.Contains("not-found", Assert.Single(await club.Book.DeadLetters.ListAsync()).Error, StringComparison.Ordinal);
+            Assert.Empty(await club.SearchAsync(Digits));
+        }, outbox.AddTo);
+    }
+
+    /// <summary>Books hold these bytes, so a failure is never fixed here.</summary>
+    [Fact]
+    public void Sources_of_a_result_keep_their_form() =>
+        Assert.Equal("", ResultSources.TextOf([new StreamId("member/ann"), new StreamId("a/1")]));
+
+    private static async Task<object?> ResultAsync(ClubBook club, object command, CommandId id) =>
+        Assert.IsType<Outcome.Accepted>(await club.Book.SendAsync(command, id)).Result;
+
+    private static async Task TruncateAsync(ClubBook club)
+    {
+        await club.ReopenAsync();
+        var ends = club.Book.Partitions.ToList();
+        await Task.WhenAll(Enumerable.Range(0, 5000).Select(i => club.Book.SendAsync(new Reward($"nobody{i}", 1), club.NewId()).AsTask()));
+        foreach (var status in ends)
+        {
+            club.Book.OwnerOf(status.Partition).DemandRecoveryPoint();
+            await club.PassAsync(5);
+            Assert.Equal(status.Head, await club.Book.TruncateAsync(status.Partition, status.Head!.Value));
+        }
+    }
+}
