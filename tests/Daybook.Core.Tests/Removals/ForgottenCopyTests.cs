@@ -1,6 +1,8 @@
 using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Subjects;
 using Daybook.Core.Tests.Tenants;
 using Daybook.Projections;

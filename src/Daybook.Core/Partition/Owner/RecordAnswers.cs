@@ -37,5 +37,5 @@ internal static class RecordAnswers
     /// <inheritdoc cref="Outcome.Accepted.Address"/>
     private static string? AddressFor(WriteRequest retry, in CommandHeader recorded, bool isElsewhere) =>
         (recorded.Receipt is { } text ? RequestReceipt.Parse(text).Address : null)
-        ?? (isElsewhere || CommandFingerprint.Differ(recorded.Fingerprint, retry.Fingerprint) ? "" : null);
+        ?? (isElsewhere || recorded.Fingerprint != retry.Fingerprint ? "" : null);
 }
