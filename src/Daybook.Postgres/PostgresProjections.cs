@@ -22,12 +22,12 @@ namespace Daybook.Postgres;
 /// Each version of a projection has a table, in a dedicated schema that this class creates and migrates. Rows, checkpoint and epoch are
 /// written in one transaction, and the statement that moves the checkpoint checks the epoch, so each event is applied exactly once and a
 /// former owner cannot write. A crash of the server may undo the last transactions completely
-/// (<see cref="PostgresProjectionOptions.SynchronousCommit"/>); the projection then repeats them. Versions are kept until an operator drops
-/// them. Many nodes can use one schema concurrently.
+/// (<see cref="PostgresProjectionOptions.SynchronousCommit"/>); the projection then repeats them. Versions are kept until an operator or a
+/// removal drops them. Many nodes can use one schema concurrently.
 /// </remarks>
 public sealed class PostgresProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ICodedSink,
-        ITenantSink, IEventsTableSink, ILocatedSink, IHasJobs, IAsyncDisposable
+        ITenantSink, IKeepsBuilds, IEventsTableSink, ILocatedSink, IHasJobs, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, (long CreatedAt, PostgresProjectionWriter Writer)> _builds = new();
@@ -93,6 +93,13 @@ public sealed class PostgresProjections
             isDurable: true, connection => TenantRows.SweepAsync(connection, Database.Schema, prefix, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
     }
+
+    ValueTask<IReadOnlyList<KeptBuild>> IKeepsBuilds.ListBuildsAsync(CancellationToken cancellationToken) => Database.InTransactionAsync(
+        isDurable: false, connection => new KeptBuilds(connection, Database.Schema).ListAsync(cancellationToken), cancellationToken);
+
+    async ValueTask IKeepsBuilds.DropAsync(KeptBuild build, CancellationToken cancellationToken) => await Database.InTransactionAsync(
+        isDurable: true, connection => new KeptBuilds(connection, Database.Schema).DropAsync(build, cancellationToken), cancellationToken)
+        .ConfigureAwait(false);
 
     /// <inheritdoc/>
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)

@@ -59,6 +59,13 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// </remarks>
     public bool RepliesWait { get; init; }
 
+    /// <summary>The removals after which this projection corrects its read model by itself. Default none.</summary>
+    /// <remarks>
+    /// After any other removal, Daybook applies the remaining events again, and refuses the removal if that is not possible, for example
+    /// because events have expired. Also list a removal that cannot affect the read model. Changing it needs no new version.
+    /// </remarks>
+    public HandledRemovals Handles { get; init; }
+
     internal static bool HoldsReplies(Type projection) =>
         GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute { RepliesWait: true };
 

@@ -16,6 +16,8 @@ internal sealed class SqliteDocuments<TDocument>
     private static readonly JsonDocumentOptions s_anyDepth = new() { MaxDepth = int.MaxValue };
 
     private readonly SqliteProjectionOptions _options;
+    private readonly ProjectionId _projection;
+    private readonly IDocumentProjection<TDocument> _code;
     private readonly DocumentForm<TDocument> _form;
     private readonly DocumentFold<TDocument> _fold;
     private readonly Dictionary<string, (byte[] Json, long Checksum)> _stored = new(StringComparer.Ordinal);
@@ -31,6 +33,8 @@ internal sealed class SqliteDocuments<TDocument>
     internal SqliteDocuments(ProjectionId projection, IDocumentProjection<TDocument> code, SqliteProjectionOptions options)
     {
         _options = options;
+        _projection = projection;
+        _code = code;
         _form = new DocumentForm<TDocument>(options.Json);
         _fold = new DocumentFold<TDocument>(projection, code, _form);
         Shapes = new(projection, _form.RecordedShapes, _form.ChangesSince);
@@ -92,27 +96,26 @@ internal sealed class SqliteDocuments<TDocument>
 
     internal void Write(SqliteSession session)
     {
-        var (documents, sum) = (0L, 0L);
-        var indexes = LiveIndexes(session);
-        foreach (var (key, json) in _fold.HasLookups ? FoldInSteps(session) : _fold.IsWide ? FoldOneByOne(session) : _folded)
-        {
-            var existed = _stored.TryGetValue(key, out var stored);
-            if (existed)
-                (documents, sum) = (documents - 1, sum - stored.Checksum);
-            if (json is not null)
-            {
-                var checksum = SqliteChecksum.Of(key, json);
-                session[_upsert].Bind(1, key).Bind(2, json).Bind(3, checksum).Run();
-                if (indexes.Length > 0)
-                    Index(session, key, json, indexes);
-                (documents, sum) = (documents + 1, sum + checksum);
-            }
-            else if (existed)
-                session[_delete].Bind(1, key).Run();
-        }
-        SqliteContents.Add(session, _table, documents, sum);
+        Write(session, _fold.HasLookups ? FoldInSteps(session) : _fold.IsWide ? FoldOneByOne(session) : _folded);
         foreach (var prefix in _fold.DeletedPrefixes)
             SqliteTenants.DeleteDocuments(session, _table, prefix);
+    }
+
+    internal Refold NewRefold(DocumentReplacer<TDocument> replace) => new DocumentRefold<TDocument>(_projection, _code, _form, replace);
+
+    /// <summary>Writes the documents of a range that differ from the stored ones, and deletes the others.</summary>
+    internal void Replace(SqliteSession session, DocumentRange<TDocument> range)
+    {
+        var keys = session[$"SELECT key FROM {_table} WHERE key >= coalesce(?1, '') AND (?2 IS NULL OR key < ?2)"]
+            .Bind(1, range.From).BindOrNull(2, range.Before).Texts();
+        try
+        {
+            Write(session, Differences(session, range, keys));
+        }
+        finally
+        {
+            Clear();
+        }
     }
 
     internal void Clear()
@@ -168,6 +171,48 @@ internal sealed class SqliteDocuments<TDocument>
 
     internal DaybookException Lost(string key) =>
         SqliteErrors.Corrupted(_options.Path, $"is damaged: table {_table} lacks the document '{key}', which is in its index");
+
+    /// <summary>Each change must find its stored document loaded.</summary>
+    private void Write(SqliteSession session, IEnumerable<(string Key, byte[]? Json)> changes)
+    {
+        var (documents, sum) = (0L, 0L);
+        var indexes = LiveIndexes(session);
+        foreach (var (key, json) in changes)
+        {
+            var existed = _stored.TryGetValue(key, out var stored);
+            if (existed)
+                (documents, sum) = (documents - 1, sum - stored.Checksum);
+            if (json is not null)
+            {
+                var checksum = SqliteChecksum.Of(key, json);
+                session[_upsert].Bind(1, key).Bind(2, json).Bind(3, checksum).Run();
+                if (indexes.Length > 0)
+                    Index(session, key, json, indexes);
+                (documents, sum) = (documents + 1, sum + checksum);
+            }
+            else if (existed)
+                session[_delete].Bind(1, key).Run();
+        }
+        SqliteContents.Add(session, _table, documents, sum);
+    }
+
+    private IEnumerable<(string Key, byte[]? Json)> Differences(SqliteSession session, DocumentRange<TDocument> range, List<string> stored)
+    {
+        foreach (var key in stored.Union(range.Documents.Keys, StringComparer.Ordinal))
+        {
+            _stored.Clear();
+            Load(session[_select], key);
+            _buffer.ResetWrittenCount();
+            if (!range.Documents.TryGetValue(key, out var document))
+            {
+                yield return (key, null);
+                continue;
+            }
+            _form.Write(document, _buffer);
+            if (!_buffer.WrittenSpan.SequenceEqual(_stored.GetValueOrDefault(key).Json))
+                yield return (key, _buffer.WrittenSpan.ToArray());
+        }
+    }
 
     private void Load(SqliteStatement select, string key)
     {

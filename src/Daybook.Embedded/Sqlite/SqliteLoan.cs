@@ -18,6 +18,8 @@ internal sealed class SqliteLoan(ProjectionId borrower, SqliteWriter former)
     /// <summary>The former version while readers see it; otherwise null.</summary>
     internal SqliteWriter? Lent => _hasBegun && !_hasEnded ? former : null;
 
+    internal bool HasLent(ProjectionId version) => _hasBegun && version == former.Projection;
+
     /// <summary>Reads the checkpoints of all versions, and begins or ends the loan. The lock keeps a later read from reporting a loan that
     /// an earlier one is about to end.</summary>
     internal List<VersionCheckpoint> ReadVersions(SqliteSession session)

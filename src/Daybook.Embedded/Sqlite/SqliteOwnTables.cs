@@ -12,6 +12,18 @@ internal static class SqliteOwnTables
     internal static List<string> Of(SqliteSession session, ProjectionId projection) => !SqliteSchema.Has(session, "daybook_tables") ? []
         : At(session, projection, $"SELECT name FROM daybook_tables WHERE {Row}").Texts();
 
+    /// <summary>The tables of a version that another projection has recorded too.</summary>
+    internal static List<string> SharedBy(SqliteSession session, ProjectionId projection) => !SqliteSchema.Has(session, "daybook_tables")
+        ? []
+        : At(session, projection,
+            $"SELECT name FROM daybook_tables WHERE projection <> ?1 AND name IN (SELECT name FROM daybook_tables WHERE {Row})").Texts();
+
+    /// <summary>False for a table that is gone, or in which a virtual table keeps its data.</summary>
+    internal static bool IsOrdinary(SqliteSession session, string table) =>
+        session["SELECT name FROM pragma_table_list(?1) WHERE type IN ('table', 'virtual')"].Bind(1, table).Texts().Count > 0;
+
+    internal static string Quoted(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
     /// <summary>Runs the code that creates a version's tables, and records them. Those that <c>CREATE TABLE IF NOT EXISTS</c> has skipped
     /// count only beside new ones, where they keep a rebuild from applying events to them twice.</summary>
     internal static async ValueTask RecordAsync(SqliteSession session, ProjectionId projection, Func<ValueTask> create)

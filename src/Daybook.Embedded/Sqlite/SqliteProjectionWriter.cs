@@ -4,7 +4,7 @@ using Daybook.Scheduling;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>One version of a projection in SQLite.</summary>
-internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
+internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter, IRefoldWriter
     where TDocument : class
 {
     private readonly Scheduler _scheduler;
@@ -73,6 +73,8 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
         await Database.ScrubAsync(dropped > 0, rewrites: false).ConfigureAwait(false); // a rebuild is one way to remove personal data
     }
 
+    public Refold NewRefold() => Documents.NewRefold(ReplaceAsync);
+
     /// <summary>Makes the table for readers that come before the first start, and checks that they can read it.</summary>
     internal ValueTask CreateTableAsync(CancellationToken cancellationToken) =>
         Database.Writes.RunAsync(
@@ -107,6 +109,23 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
         {
             Documents.Clear();
         }
+    }
+
+    /// <summary>Only this projection's batches wait for the last events, and none of them is between loading and storing.</summary>
+    private async ValueTask ReplaceAsync(
+        Func<ReadModelProgress, ValueTask<DocumentRange<TDocument>>> finish, CancellationToken cancellationToken)
+    {
+        using var turn = await _batches.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
+        var progress = await ReadProgressAsync(cancellationToken).ConfigureAwait(false);
+        var range = await finish(progress).ConfigureAwait(false);
+        await Database.Writes.RunAsync(
+            scope =>
+            {
+                if (!progress.HasSameEvents(Progress(scope.Session)))
+                    throw new DaybookException(ErrorCode.Unavailable, $"Another connection has changed '{Database.Path}'.");
+                Documents.Replace(scope.Session, range);
+            },
+            cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Finds where each batch continues.</summary>
@@ -159,14 +178,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
         if (_computed is not null && (_computed.KeepsFormer || Loan is { HasBegun: true }))
             versions.Remove(_computed.FormerVersion);
         foreach (var version in versions)
-        {
-            SqliteIndexCatalog.DropAll(session, SqliteSchema.TableOf(Projection.Name, version));
-            session.Execute($"DROP TABLE IF EXISTS {SqliteSchema.TableOf(Projection.Name, version)}");
-            SqliteContents.Remove(session, SqliteSchema.TableOf(Projection.Name, version));
-            SqliteShapes.Remove(session, SqliteSchema.TableOf(Projection.Name, version));
-            Checkpoints.Remove(session, version);
-            Positions.Remove(session, version);
-        }
+            SqliteBuilds.Drop(session, Database, Projection with { Version = (int)version }, keepsTable: false);
         return versions.Count;
     }
 

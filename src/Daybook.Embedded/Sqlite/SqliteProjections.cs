@@ -16,7 +16,7 @@ namespace Daybook.Embedded.Sqlite;
 /// </remarks>
 public sealed class SqliteProjections
     : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, ICodedSink, IPurgingStore, ITenantSink,
-        IEventsTableSink, IHasJobs, IAsyncDisposable
+        IKeepsBuilds, IEventsTableSink, IHasJobs, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -42,7 +42,8 @@ public sealed class SqliteProjections
 
     private bool IsMissing => !Database.IsOpen && !File.Exists(Database.Path);
 
-    ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) => Database.ScrubAsync(isNeeded: true, rewrites: true);
+    ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) =>
+        IsMissing ? default : Database.ScrubAsync(isNeeded: true, rewrites: true);
 
     /// <summary>Opens the SQLite file now instead of on first use, so that a problem with it throws an exception at startup.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.Corrupted"/> or
@@ -76,6 +77,17 @@ public sealed class SqliteProjections
         await Database.Writes.RunAsync(scope => SqliteTenants.Sweep(scope.Session, prefix), cancellationToken).ConfigureAwait(false);
         await Database.FlushAsync().ConfigureAwait(false);
         await Database.ScrubAsync(isNeeded: true, rewrites: true).ConfigureAwait(false);
+    }
+
+    async ValueTask<IReadOnlyList<KeptBuild>> IKeepsBuilds.ListBuildsAsync(CancellationToken cancellationToken) => IsMissing
+        ? []
+        : await ReadAsync(session => SqliteBuilds.List(session, [.. _writers.Values.OfType<SqliteWriter>()]), cancellationToken)
+            .ConfigureAwait(false);
+
+    ValueTask IKeepsBuilds.DropAsync(KeptBuild build, CancellationToken cancellationToken)
+    {
+        var wasLent = _writers.Keys.Any(own => own.Name == build.Projection.Name && LoanOf(own)?.HasLent(build.Projection) == true);
+        return Database.Writes.RunAsync(scope => SqliteBuilds.Drop(scope.Session, Database, build.Projection, wasLent), cancellationToken);
     }
 
     /// <inheritdoc/>

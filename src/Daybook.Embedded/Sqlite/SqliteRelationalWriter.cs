@@ -6,7 +6,7 @@ namespace Daybook.Embedded.Sqlite;
 
 /// <summary>One version of a projection that writes its own tables, in the transaction that moves its checkpoint.</summary>
 internal sealed class SqliteRelationalWriter(SqliteDatabase database, ProjectionId projection, IRelationalProjection code)
-    : SqliteWriter(database, projection)
+    : SqliteWriter(database, projection), IRefoldWriter
 {
     /// <summary>Bounds a write whose events turn out to be slower than the last ones.</summary>
     private const int LargestWrite = 1024;
@@ -33,6 +33,8 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
                 return Checkpoints.Claim(session, partition, epoch);
             },
             cancellationToken);
+
+    public Refold NewRefold() => new SqliteRefill(Database, this, code);
 
     public override void CheckCode()
     {

@@ -72,6 +72,20 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
 
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => database.FlushAsync();
 
+    /// <inheritdoc cref="IRefoldWriter.ReadProgressAsync"/>
+    public ValueTask<ReadModelProgress> ReadProgressAsync(CancellationToken cancellationToken = default) =>
+        database.Writes.RunAsync(scope => Progress(scope.Session), cancellationToken);
+
+    /// <inheritdoc cref="IRefoldWriter.SaveLastRemovalAsync"/>
+    public ValueTask SaveLastRemovalAsync(long number, bool onlyIfNew, CancellationToken cancellationToken = default) =>
+        database.Writes.RunAsync(
+            scope =>
+            {
+                if (!onlyIfNew || !Checkpoints.HasStarted(scope.Session))
+                    SqliteRemovals.Save(scope.Session, projection, number);
+            },
+            cancellationToken);
+
     public virtual void CheckCode()
     {
     }
@@ -79,6 +93,8 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     public ValueTask<DaybookException?> CompareAsync(CancellationToken cancellationToken) => !File.Exists(database.Path)
         ? default
         : database.Writes.RunAsync(scope => FindChange(scope.Session), cancellationToken);
+
+    internal ReadModelProgress Progress(SqliteSession session) => SqliteRemovals.ReadProgress(session, projection, Positions.Find(session));
 
     /// <summary>The tables that a version which has started must have, as far as they are known.</summary>
     internal abstract IReadOnlyList<string> Tables(SqliteSession session);

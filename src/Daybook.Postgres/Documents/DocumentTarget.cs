@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
 using Daybook.Projections;
@@ -94,6 +95,12 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
     public bool Ignores(ProjectedEvent projected) => !Keys.Concerns(projected);
 
     public IPartitionFold NewFold() => new DocumentPartitionFold<TDocument>(this, Fold());
+
+    public Refold NewRefold(PostgresDatabase database) =>
+        new DocumentRefold<TDocument>(Build.Projection, _code, _form, new DocumentReplacement<TDocument>(database, this).RunAsync)
+        {
+            IfLarge = new BuildRebuild(database, Build),
+        };
 
     public IProjectionTarget Of(BuildKey other) => new DocumentTarget<TDocument>(_database, other, _code);
 

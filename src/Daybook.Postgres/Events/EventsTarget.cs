@@ -1,3 +1,4 @@
+using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
 using Daybook.Projections;
@@ -81,6 +82,8 @@ internal sealed class EventsTarget(PostgresDatabase database, BuildKey build) : 
     }
 
     public IPartitionFold NewFold() => new EventsFold(this);
+
+    public Refold NewRefold(PostgresDatabase database) => new BuildRebuild(database, build);
 
     public IProjectionTarget Of(BuildKey other) => new EventsTarget(database, other);
 

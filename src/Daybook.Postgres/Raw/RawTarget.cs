@@ -31,6 +31,8 @@ internal sealed class RawTarget(BuildKey build, IRelationalProjection code, Type
     public IPartitionFold NewFold() =>
         new RawPartitionFold(build.Projection, (transaction, batch, token) => code.ApplyAsync(transaction.Connection!, batch, token));
 
+    public Refold NewRefold(PostgresDatabase database) => new RawRefill(database, build, code);
+
     // It creates its own tables, so a second build would collide with the first. The commands refuse one.
     public IProjectionTarget Of(BuildKey other) =>
         throw new DaybookException(ErrorCode.InvalidArgument,

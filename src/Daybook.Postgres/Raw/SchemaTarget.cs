@@ -1,5 +1,7 @@
+using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
+using Daybook.Projections;
 using Npgsql;
 
 namespace Daybook.Postgres.Raw;
@@ -45,6 +47,8 @@ internal sealed class SchemaTarget : IProjectionTarget
 
     public IPartitionFold NewFold() =>
         new RawPartitionFold(Build.Projection, (transaction, batch, token) => _code.ApplyAsync(transaction, _schemas, batch, token));
+
+    public Refold NewRefold(PostgresDatabase database) => new BuildRebuild(database, Build);
 
     public IProjectionTarget Of(BuildKey other) => new SchemaTarget(_database, other, _code);
 

@@ -28,6 +28,12 @@ internal sealed partial record RawSetup(long[] Created, long[] Found, bool HasWr
         return new([.. written.Except(before)], [.. named.Intersect(before)], written.Count > 0);
     }
 
+    /// <summary>The tables that the open transaction has written to, except some.</summary>
+    internal static Task<List<string>> WrittenAsync(NpgsqlConnection connection, string[] except, CancellationToken token) =>
+        connection.QueryAsync(
+            $"select id::oid::regclass::text from ({Written} except select to_regclass(name)::oid::bigint from unnest($1) name) w (id)",
+            row => row.GetString(0), token, (object)except);
+
     /// <summary>For a version without checkpoints, which gets all events. It may have lost them with its schema.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: its tables may still have their effects.</exception>
     internal async Task RequireEmptyAsync(NpgsqlConnection connection, BuildKey build, bool wasStored, CancellationToken token)

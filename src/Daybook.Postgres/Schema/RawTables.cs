@@ -35,6 +35,15 @@ internal sealed class RawTables(SchemaName schema)
             """,
             row => (row.GetString(0), row.GetBoolean(1)), token, id.Name, id.Version).ConfigureAwait(false);
 
+    /// <summary>A table of a version that another projection has recorded too; null if there is none. It must have tables.</summary>
+    internal async Task<string?> FindSharedAsync(NpgsqlConnection connection, ProjectionId id, CancellationToken token) =>
+        await connection.ScalarAsync(
+            $"""
+            select t.name from {schema}.raw_tables t join {schema}.raw_tables other on other.id = t.id and other.projection <> t.projection
+            where t.projection = $1 and t.version = $2 limit 1
+            """,
+            token, id.Name, id.Version).ConfigureAwait(false) as string;
+
     private async Task<bool> ExistsAsync(NpgsqlConnection connection, CancellationToken token) =>
         await connection.ScalarAsync("select to_regclass($1)::text", token, $"{schema}.raw_tables").ConfigureAwait(false) is not null;
 

@@ -1,3 +1,4 @@
+using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
 using Daybook.Projections;
@@ -62,6 +63,8 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
                 cancellationToken)
                 .ConfigureAwait(false);
     }
+
+    public Refold NewRefold(PostgresDatabase database) => new BuildRebuild(database, Build);
 
     public IProjectionTarget Of(BuildKey other) => new TableTarget<TRow>(_database, other, _code);
 

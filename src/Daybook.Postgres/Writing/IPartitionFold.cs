@@ -103,6 +103,9 @@ internal interface IProjectionTarget
     /// <summary>A fold for one partition.</summary>
     IPartitionFold NewFold();
 
+    /// <inheritdoc cref="IRefoldWriter.NewRefold"/>
+    Refold NewRefold(PostgresDatabase database);
+
     /// <summary>The same code for another build.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: this kind has one build only.</exception>
     IProjectionTarget Of(BuildKey other);

@@ -5,7 +5,7 @@ using Npgsql;
 namespace Daybook.Postgres.Writing;
 
 /// <summary>Writes one build of a projection of any kind: its claims, its batches, and its tables.</summary>
-internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, IGroupedWriter, IBulkClaims
+internal sealed class PostgresProjectionWriter : IAtomicWriter, IRefoldWriter, ICheckedWriter, IGroupedWriter, IBulkClaims
 {
     /// <summary>A larger batch gains nothing from sharing, and would delay the others.</summary>
     private const int MostSharedEvents = 2048;
@@ -43,6 +43,8 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, 
     public DocumentWeight? Weight => _target.Weight;
 
     internal IProjectionTarget Target => _target;
+
+    private ProgressCommands Progress => new(_target.Build, _database.Schema);
 
     public void CheckCode() => _target.CheckCode();
 
@@ -184,6 +186,20 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, 
             cancellationToken).ConfigureAwait(false);
 
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => _database.FlushAsync(cancellationToken);
+
+    public ValueTask<ReadModelProgress> ReadProgressAsync(CancellationToken cancellationToken = default) =>
+        InTransactionAsync(connection => Progress.ReadAsync(connection, cancellationToken), cancellationToken);
+
+    public async ValueTask SaveLastRemovalAsync(long number, bool onlyIfNew, CancellationToken cancellationToken = default) =>
+        await InTransactionAsync(
+            async connection =>
+            {
+                await EnsureKnownAsync(connection, cancellationToken).ConfigureAwait(false);
+                return await Progress.SaveLastRemovalAsync(connection, number, onlyIfNew, cancellationToken).ConfigureAwait(false);
+            },
+            cancellationToken).ConfigureAwait(false);
+
+    public Refold NewRefold() => _target.NewRefold(_database);
 
     private async Task<JournalOffset> ClaimAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken)

@@ -32,7 +32,7 @@ internal sealed class LinkedProjections(MemoryProjections sink, StrongBox<Guid?>
     public ValueTask<Guid?> ReadMarkAsync(CancellationToken cancellationToken) =>
         link.CallAsync(process, () => new ValueTask<Guid?>(stored.Value), cancellationToken);
 
-    private sealed class LinkedWriter(IProjectionWriter writer, SimulatedLink link, Scheduler process) : IAtomicWriter
+    private sealed class LinkedWriter(IProjectionWriter writer, SimulatedLink link, Scheduler process) : IAtomicWriter, IRefoldWriter
     {
         public ProjectionId Projection => writer.Projection;
 
@@ -59,6 +59,14 @@ internal sealed class LinkedProjections(MemoryProjections sink, StrongBox<Guid?>
 
         public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
             link.CallAsync(process, () => writer.CaughtUpAsync(partition, epoch, cancellationToken), cancellationToken);
+
+        public ValueTask<ReadModelProgress> ReadProgressAsync(CancellationToken cancellationToken = default) =>
+            link.CallAsync(process, () => ((IRefoldWriter)writer).ReadProgressAsync(cancellationToken), cancellationToken);
+
+        public ValueTask SaveLastRemovalAsync(long number, bool onlyIfNew, CancellationToken cancellationToken = default) => link.ForWrite()
+            .CallAsync(process, () => ((IRefoldWriter)writer).SaveLastRemovalAsync(number, onlyIfNew, cancellationToken), cancellationToken);
+
+        public Refold NewRefold() => ((IRefoldWriter)writer).NewRefold();
 
         public ValueTask FlushAsync(CancellationToken cancellationToken = default) =>
             link.CallAsync(process, () => writer.FlushAsync(cancellationToken), cancellationToken);

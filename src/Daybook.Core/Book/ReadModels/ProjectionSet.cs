@@ -22,6 +22,9 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
     /// <summary>What runs them; null while their sink is not open.</summary>
     public ProjectionHost? Host => models.Opening.Value?.Host;
 
+    /// <inheritdoc cref="ProjectionRunnerContext.Claiming"/>
+    public Action? Claiming { get; set; }
+
     /// <summary>What they run on now, each with the end of its ownership.</summary>
     public IEnumerable<(IEventFeed Feed, CancellationToken Ownership)> Feeds =>
         _attached.Values.Select(attachment => (attachment.Feed, attachment.Ownership));
@@ -85,6 +88,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
         {
             var opened = await models.Opening.OpenedAsync().ConfigureAwait(false);
             opened.Identify(progress, models.Reactions);
+            opened.Host.Context.Claiming = () => Claiming?.Invoke();
             await opened.EnterAsync(progress.Storage).ConfigureAwait(false);
             if (ReferenceEquals(_attached[attachment.Feed.Partition], attachment))
             {

@@ -24,6 +24,9 @@ internal sealed class DeclaredEvents
             throw Invalid("invalid Types. List at least one stored type name, and no empty ones");
     }
 
+    /// <summary>Null for all.</summary>
+    public IReadOnlyList<string>? Categories => _categories;
+
     /// <summary>The declared types that are the engine's.</summary>
     public IEnumerable<string> EngineTypes => _types?.Where(type => EngineEvents.Has(type) || type == TenantDeleted.Type) ?? [];
 

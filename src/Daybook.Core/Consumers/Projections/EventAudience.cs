@@ -63,6 +63,9 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>The order that a projection of the application asks for; null for any other consumer.</summary>
     public OrderRule? Order { get; init; }
 
+    /// <inheritdoc cref="ProjectionAttribute.Handles"/>
+    public HandledRemovals Handles { get; init; }
+
     /// <summary>Returns the versions of the <see cref="Declared"/> types.</summary>
     public Func<EventVersions> Versions { get; init; } = static () => EventVersions.None;
 
@@ -142,6 +145,7 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
             Uses = read,
             Declared = declared,
             Order = OrderRule.Of(reader),
+            Handles = reader.GetCustomAttribute<ProjectionAttribute>()?.Handles ?? HandledRemovals.None,
             IsUnsure = () => received is null && uses.Value?.IsComplete != true,
         };
     }

@@ -99,7 +99,8 @@ internal sealed class ProjectionRunner(BatchSource source)
     /// <summary>Whether the failed event is a notice that the projection may not know. If so, the next read leaves it out.</summary>
     private bool IsParkedAtTentativeNotice()
     {
-        if (_setup.Machine.ParkedAt is not { } failed || _setup.Audience.Probe?.Excuse(failed) != true)
+        if (_setup.Machine.ParkedAt is not { } failed || _setup.Audience.Handles.HasFlag(HandledRemovals.Redaction)
+            || _setup.Audience.Probe?.Excuse(failed) != true)
             return false;
         var error = _setup.Machine.Error!.GetBaseException();
         _setup.Context.Logger.PassedOverRedaction(_setup.Writer.Projection.Name, failed.Position, error.GetType().Name);

@@ -56,6 +56,9 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Called when a sink has lost commits of a projection on a partition.</summary>
     internal Action<ProjectionId, PartitionId> RolledBack { get; set; } = static (_, _) => { };
 
+    /// <summary>Called before each claim of a read model that can be refolded. It may have missed a removal.</summary>
+    internal Action Claiming { get; set; } = static () => { };
+
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind { get; private set; }
 

@@ -27,6 +27,7 @@ internal sealed class StateProjection<TState>(
             return new(new Lazy<IReadOnlySet<string>>(named))
             {
                 KeepsDocuments = true,
+                Handles = HandledRemovals.Redaction | HandledRemovals.AggregateDeletion,
                 Declared = DeclaredEvents.Of(Id.Name, models.First.Aggregate(typeof(TState)).Category),
                 States = new StateSource(models, typeof(TState)),
                 Order = new OrderRule(GetType(), build.Order),

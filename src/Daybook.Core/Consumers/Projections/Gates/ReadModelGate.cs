@@ -51,6 +51,9 @@ internal sealed class ReadModelGate
     /// <summary>Whether its documents are the states of aggregates.</summary>
     public bool IsOfStates => _host.Context.Audiences.GetValueOrDefault(Projection.Name)?.States is not null;
 
+    /// <summary>Why the projection's code has failed to refold it after a removal; null if it has not. It must not be read then.</summary>
+    public string? RefoldFailure { get; set; }
+
     /// <inheritdoc cref="IVersionedSink.Layout"/>
     public long Layout => _sink?.Layout ?? 0;
 
@@ -62,7 +65,8 @@ internal sealed class ReadModelGate
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up.</exception>
     public ValueTask PassAsync(bool isStale, CancellationToken cancellationToken) =>
-        _site.ConfirmBook is { } confirm ? PassInClientAsync(confirm(cancellationToken), isStale, cancellationToken)
+        RefoldFailure is { } failure ? ValueTask.FromException(new DaybookException(ErrorCode.Unavailable, failure))
+        : _site.ConfirmBook is { } confirm ? PassInClientAsync(confirm(cancellationToken), isStale, cancellationToken)
         : IsTrusted || RunnerJob.IsInside(Projection.Name) ? default
         : WaitAsync(null, isStale, cancellationToken);
 

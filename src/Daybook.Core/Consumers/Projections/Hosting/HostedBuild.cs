@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Jobs;
 using Daybook.Scheduling;
 
@@ -12,6 +13,8 @@ internal sealed class HostedBuild : IAsyncDisposable
     private readonly HostedPartitions _partitions;
     private readonly Signal _replaced;
     private readonly Dictionary<PartitionId, (HostedPartition Site, Job Job)> _checks = [];
+    private readonly AsyncLock _numbering;
+    private bool _isNumbered;
     private volatile ProjectionBuild _build;
     private volatile IBuild _running;
     private volatile bool _hasEnded;
@@ -25,6 +28,7 @@ internal sealed class HostedBuild : IAsyncDisposable
         _build = build;
         _partitions = partitions;
         _replaced = new Signal(context.Scheduler);
+        _numbering = new AsyncLock(context.Scheduler);
         Order = order;
         Context = context;
         _running = order is null ? new PartitionedBuild(this) : new RemoteBuild(this, lead: null);
@@ -95,6 +99,23 @@ internal sealed class HostedBuild : IAsyncDisposable
         foreach (var job in _running.Jobs)
             job.Follow();
         return wasCurrent == changed.IsCurrent ? Task.CompletedTask : PlaceAsync(null);
+    }
+
+    /// <summary>Precedes each claim. A new build reads only what earlier removals have left, so it records that it has followed them.
+    /// </summary>
+    public async ValueTask NoteRemovalsAsync(CancellationToken cancellationToken)
+    {
+        if (Writer is not IRefoldWriter writer || Context.Book is not { } book
+            || Context.Audiences.GetValueOrDefault(Name) is not { Order: not null, Mirror: null, States: null })
+            return;
+        using (await _numbering.EnterAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (!_isNumbered && Context.Site.IsFinalized()
+                && await RemovalNumbers.ReadAsync(book.Storage.Coordinator, cancellationToken).ConfigureAwait(false) is { Last: > 0 } found)
+                await writer.SaveLastRemovalAsync(found.Last, onlyIfNew: true, cancellationToken).ConfigureAwait(false);
+            _isNumbered = true;
+        }
+        Context.Claiming();
     }
 
     /// <inheritdoc cref="IBuild.ReachAsync"/>

@@ -97,7 +97,8 @@ public sealed partial class ProjectionHost : IBuildOwners
             await PlaceAsync(partition, [gone]).ConfigureAwait(false);
     }
 
-    private HostedBuild? CurrentBuild(string projection) => Array.Find(_builds, build => build.IsCurrent && build.Name == projection);
+    /// <summary>The build that readers of a projection see; null if it has none.</summary>
+    internal HostedBuild? CurrentBuild(string projection) => Array.Find(_builds, build => build.IsCurrent && build.Name == projection);
 
     private HostedPartition? Owned(PartitionId partition) =>
         _partitions.Attached.GetValueOrDefault(partition) is { Feed: PartitionFeed { IsStopped: false } } site ? site : null;

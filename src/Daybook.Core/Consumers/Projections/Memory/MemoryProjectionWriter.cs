@@ -8,17 +8,20 @@ namespace Daybook.Projections.Memory;
 /// <summary>Applies events to one projection's read model, which it keeps in memory and lets you query.</summary>
 /// <remarks>It is the reference implementation for other read model stores.</remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryableReadModel<TDocument>
+public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IRefoldWriter, IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly Lock _lock = new();
     private readonly DocumentFold<TDocument> _fold;
     private readonly DocumentForm<TDocument> _form;
     private readonly Dictionary<PartitionId, (Epoch Epoch, JournalOffset Next)> _checkpoints = [];
-    private readonly Dictionary<PartitionId, int> _skipped = [];
+    private readonly List<(PartitionId Partition, StreamId Stream, StreamVersion Version)> _skipped = [];
+    private readonly IDocumentProjection<TDocument> _projection;
     private ImmutableSortedDictionary<string, TDocument> _documents =
         ImmutableSortedDictionary.Create<string, TDocument>(CodePointOrder.Instance);
     private string? _position;
+    private long _lastRemoval;
+    private Task _replacing = Task.CompletedTask;
 
     /// <summary>Creates a writer that keeps the given projection's read model in memory, starting with no documents.</summary>
     /// <exception cref="DaybookException">The class has no valid <see cref="ProjectionAttribute"/>,
@@ -28,6 +31,7 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryabl
     public MemoryProjectionWriter(IDocumentProjection<TDocument> projection, JsonSerializerOptions? json = null)
     {
         ArgumentNullException.ThrowIfNull(projection);
+        _projection = projection;
         _form = new(DocumentJson.Own(json ?? DocumentJson.Default));
         _ = QueryIndex.Of(projection, _form.Json); // rejects what the other sinks cannot index
         Projection = ProjectionId.Of(projection.GetType());
@@ -63,7 +67,7 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryabl
     public ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default)
     {
         lock (_lock)
-            return ValueTask.FromResult(_skipped.GetValueOrDefault(partition));
+            return ValueTask.FromResult(_skipped.Count(skipped => skipped.Partition == partition));
     }
 
     /// <inheritdoc/>
@@ -72,12 +76,14 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryabl
         cancellationToken.ThrowIfCancellationRequested();
         lock (_lock)
         {
+            if (!_replacing.IsCompleted)
+                return AfterAsync(_replacing, batch, cancellationToken);
             var (claimed, next) = _checkpoints.GetValueOrDefault(batch.Partition);
             if (Rules.CheckBatch(batch, claimed, next))
             {
                 Fold(batch, next);
                 _checkpoints[batch.Partition] = (batch.Epoch, batch.Next);
-                _skipped[batch.Partition] = _skipped.GetValueOrDefault(batch.Partition) + batch.Skipped.Count;
+                NoteSkipped(batch);
             }
         }
         return ValueTask.CompletedTask;
@@ -114,12 +120,13 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryabl
         var whole = batch.Whole;
         lock (_lock)
         {
+            if (!_replacing.IsCompleted)
+                return AfterAsync(_replacing, batch, cancellationToken);
             batch.Check(Projection, _checkpoints.GetValueOrDefault(whole.Partition).Epoch, _position ?? "");
             Fold(whole, default);
             foreach (var moved in batch.Checkpoints)
                 _checkpoints[moved.Partition] = (moved.Epoch, moved.Next);
-            foreach (var partition in whole.Skipped.Select(skipped => skipped.Position.Partition))
-                _skipped[partition] = _skipped.GetValueOrDefault(partition) + 1;
+            NoteSkipped(whole);
             _position = batch.Position;
         }
         return ValueTask.CompletedTask;
@@ -158,6 +165,12 @@ public sealed class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryabl
             cancellationToken.ThrowIfCancellationRequested();
             yield return new(pair.Key, _form.Restore(pair.Value));
         }
+    }
+
+    private void NoteSkipped(ProjectionBatch batch)
+    {
+        foreach (var skipped in batch.Skipped)
+            _skipped.Add((skipped.Position.Partition, skipped.Stream, skipped.Version));
     }
 
     private void Load(ImmutableSortedDictionary<string, TDocument>.Builder documents, IEnumerable<DocumentSlot<TDocument>> slots)

@@ -236,6 +236,7 @@ internal sealed class RunnerJob : IAsyncDisposable
     private async ValueTask BeforeClaimAsync(CancellationToken stop)
     {
         await Context.RecordCode(_build.Name, stop).ConfigureAwait(false);
+        await _build.NoteRemovalsAsync(stop).ConfigureAwait(false);
         if (_build.Order is { } order)
             await order.ChooseAsync(Site, _lead, stop).ConfigureAwait(false);
     }

@@ -1,0 +1,181 @@
+using System.Buffers;
+
+namespace Daybook.Projections;
+
+/// <summary>All documents that a read model must have in a range of keys, in <see cref="CodePointOrder"/>.</summary>
+/// <typeparam name="TDocument">The document type.</typeparam>
+/// <param name="From">The first key of the range; empty for the beginning.</param>
+/// <param name="Before">The first key after the range; null for the end.</param>
+/// <param name="Documents">The documents by their keys.</param>
+public sealed record DocumentRange<TDocument>(string From, string? Before, IReadOnlyDictionary<string, TDocument> Documents)
+{
+    /// <summary>Whether a key is in the range. A stored document with such a key is deleted unless it is in <see cref="Documents"/>.
+    /// </summary>
+    public bool Contains(string key) =>
+        CodePointOrder.Instance.Compare(key, From) >= 0 && (Before is null || CodePointOrder.Instance.Compare(key, Before) < 0);
+}
+
+/// <summary>Replaces a range of a read model's documents in one transaction.</summary>
+/// <remarks>
+/// Make batches of all partitions wait, read the progress, call <paramref name="finish"/> once, and store its result. Checkpoints stay as
+/// they are. A batch that has loaded a document before must not write it afterwards.
+/// </remarks>
+/// <typeparam name="TDocument">The document type.</typeparam>
+/// <param name="finish">Returns the documents for a progress. It reads only the newest events.</param>
+/// <param name="cancellationToken">Cancels the call; nothing is replaced.</param>
+public delegate ValueTask DocumentReplacer<TDocument>(
+    Func<ReadModelProgress, ValueTask<DocumentRange<TDocument>>> finish, CancellationToken cancellationToken);
+
+/// <summary>A <see cref="DocumentRefold{TDocument}"/> of any type.</summary>
+internal interface IDocumentRefold
+{
+    /// <summary>Whether documents are left after the present range.</summary>
+    bool HasMore { get; }
+
+    /// <summary>Drops all documents, and continues with the first or the next range.</summary>
+    void Begin(bool isFirst, long mostBytes);
+
+    void Fold(ProjectionBatch batch);
+
+    /// <summary>Stores the range, after <paramref name="finish"/> has folded the last events.</summary>
+    ValueTask ReplaceAsync(Func<ReadModelProgress, ValueTask> finish, CancellationToken cancellationToken);
+}
+
+/// <summary>Computes a projection's documents again in memory, while its read model stays in use, and then has them stored.</summary>
+/// <remarks>If they do not fit into memory, it does that for one range of keys after the other.</remarks>
+/// <typeparam name="TDocument">The document type.</typeparam>
+/// <param name="id">The projection's name and version.</param>
+/// <param name="projection">The projection.</param>
+/// <param name="form">How the read model store keeps documents.</param>
+/// <param name="replace">Stores the result.</param>
+public sealed class DocumentRefold<TDocument>(
+    ProjectionId id, IDocumentProjection<TDocument> projection, DocumentForm<TDocument> form, DocumentReplacer<TDocument> replace)
+    : Refold, IDocumentRefold
+    where TDocument : class
+{
+    private const int BytesPerEntry = 160;
+
+    /// <summary>So many bytes of objects are counted for each byte of JSON.</summary>
+    private const int Expansion = 3;
+
+    private const int Samples = 16;
+
+    private readonly DocumentFold<TDocument> _fold = new(id, projection, form);
+    private Dictionary<string, TDocument> _documents = [];
+    private string _from = "";
+    private string? _before;
+    private long _mostBytes;
+
+    bool IDocumentRefold.HasMore => _before is not null;
+
+    /// <summary>Whether the read model is in memory too, so that ranges would save little.</summary>
+    internal bool IsInMemory { get; init; }
+
+    private DocumentRange<TDocument> Range => new(_from, _before, _documents);
+
+    void IDocumentRefold.Begin(bool isFirst, long mostBytes)
+    {
+        _documents = [];
+        _from = isFirst ? "" : _before!;
+        _before = null;
+        _mostBytes = mostBytes;
+    }
+
+    void IDocumentRefold.Fold(ProjectionBatch batch)
+    {
+        if (_fold.HasLookups && _before is not null)
+            return;
+        try
+        {
+            var slots = _fold.Plan(batch, default);
+            if (_fold.HasLookups)
+                FoldInSteps();
+            else
+                FoldRange(slots);
+            foreach (var key in _fold.DeletedPrefixes.SelectMany(KeysWith).ToList())
+                _documents.Remove(key);
+            // A lookup may need any document, so those cannot be folded in ranges.
+            if (!IsInMemory && (!_fold.HasLookups || IfLarge is not null) && EstimateBytes() > _mostBytes)
+                Halve();
+        }
+        finally
+        {
+            _fold.Clear();
+        }
+    }
+
+    ValueTask IDocumentRefold.ReplaceAsync(Func<ReadModelProgress, ValueTask> finish, CancellationToken cancellationToken) => replace(
+        async progress =>
+        {
+            await finish(progress).ConfigureAwait(false);
+            return _fold.HasLookups && _before is not null
+                ? throw new DaybookException(ErrorCode.Unavailable, "The documents no longer fit into memory.")
+                : Range;
+        },
+        cancellationToken);
+
+    private IEnumerable<string> KeysWith(string prefix) => _documents.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal));
+
+    private void FoldRange(IReadOnlyList<DocumentSlot<TDocument>> slots)
+    {
+        var range = Range;
+        var own = slots.Where(slot => range.Contains(slot.Key)).ToList();
+        own.ForEach(slot => slot.Load(_documents.GetValueOrDefault(slot.Key)));
+        if (own.Count == slots.Count)
+            _fold.Apply();
+        else
+            own.ForEach(_fold.ApplyTo);
+        own.ForEach(Keep);
+    }
+
+    private void FoldInSteps()
+    {
+        foreach (var (slots, isWrite) in _fold.Steps(static () => 0))
+        {
+            foreach (var slot in slots)
+            {
+                if (isWrite)
+                    Keep(slot);
+                else
+                    slot.Load(_documents.GetValueOrDefault(slot.Key));
+            }
+        }
+    }
+
+    private void Keep(DocumentSlot<TDocument> slot)
+    {
+        if (slot.Document is null)
+            _documents.Remove(slot.Key);
+        else
+            _documents[slot.Key] = slot.Document;
+    }
+
+    /// <summary>Measures some of the documents that the batch has changed. A few documents always fit.</summary>
+    private long EstimateBytes()
+    {
+        if (_documents.Count < 2 * Samples)
+            return 0;
+        var json = new ArrayBufferWriter<byte>();
+        var samples = _fold.Slots.Where(slot => slot is { Document: not null, ChangedBy: not null }).Take(Samples).ToList();
+        foreach (var slot in samples)
+        {
+            try
+            {
+                form.Write(slot.Document!, json);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                // A later event may still make it a document that can be stored.
+            }
+        }
+        return _documents.Count * (BytesPerEntry + (Expansion * (long)json.WrittenCount / Math.Max(1, samples.Count)));
+    }
+
+    private void Halve()
+    {
+        string[] keys = [.. _documents.Keys.Order(CodePointOrder.Instance)];
+        _before = keys[keys.Length / 2];
+        foreach (var key in keys.AsSpan(keys.Length / 2))
+            _documents.Remove(key);
+    }
+}

@@ -1,0 +1,178 @@
+using Daybook.Jobs;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// Runs a <see cref="RefoldRound"/> while orders wait for the read models, and whenever a read model starts, because it may have missed a
+/// removal. Orders that arrive together share a round. Thread-safe.
+/// </summary>
+internal sealed partial class RefoldJob
+{
+    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
+    private static readonly TimeSpan s_gathering = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>No order wakes a process that owns no partition.</summary>
+    private static readonly TimeSpan s_standInPause = TimeSpan.FromSeconds(5);
+
+    /// <summary>By then, a sink no longer reports a version as running whose last process had stopped before the removal.</summary>
+    private static readonly TimeSpan s_longestReport = TimeSpan.FromSeconds(8);
+
+    /// <summary>An order that nobody asks about for so long is complete, or is followed by another process.</summary>
+    private static readonly TimeSpan s_kept = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _lock = new();
+    private readonly RemovalHost _host;
+    private readonly BookProjections _projections;
+    private readonly Action _changed;
+    private readonly ILogger _logger;
+    private readonly Job _job;
+    private readonly OrderedDictionary<Guid, FollowedOrder> _orders = [];
+    private readonly HashSet<ProjectionSet> _unpurged = [];
+    private RemovalRegister? _register;
+    private volatile List<BuildFollower> _followers = [];
+    private List<string> _logged = [];
+    private bool _hasNewOrders;
+    private int _waits;
+
+    /// <param name="host">The book.</param>
+    /// <param name="projections">Its projections.</param>
+    /// <param name="jobs">Runs it.</param>
+    /// <param name="changed">Is called when the outcome of an order has changed.</param>
+    public RefoldJob(RemovalHost host, BookProjections projections, JobSupervisor jobs, Action changed)
+    {
+        _host = host;
+        _projections = projections;
+        _changed = changed;
+        _logger = host.Services.Logging.CreateLogger(LogCategories.Partitions);
+        _job = jobs.Start(new("refold") { First = NextRun.WhenWoken, Time = host.Time, StuckAfter = TimeSpan.FromMinutes(2) }, StepAsync);
+        projections.OnClaim(_job.Wake);
+    }
+
+    /// <summary>As of the last round.</summary>
+    public IReadOnlyList<BuildFollower> Followers => _followers;
+
+    /// <summary>Adds an order unless it is known.</summary>
+    /// <returns>Its <see cref="FollowedOrder.Outcome"/> is null until a round has worked for the partition.</returns>
+    public FollowedOrder Follow(Guid token, RemovalScope scope, PartitionId partition)
+    {
+        FollowedOrder? order;
+        lock (_lock)
+        {
+            var now = _host.Time.GetTimestamp();
+            if (_orders.TryGetValue(token, out order))
+            {
+                order.AskedAt = now;
+                if (order.Outcome?.Owned.Contains(partition) != false)
+                    return order;
+                order.Outcome = null;
+                order.IsSettled = false;
+            }
+            else
+            {
+                _orders[token] = order = new(token, RemovalImpact.ChangesOf(scope, _host.Services.Models.Now), now);
+                _hasNewOrders = true;
+            }
+        }
+        _job.RunNow();
+        return order;
+    }
+
+    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
+    {
+        if (_host.Storage.Value is null)
+            return NextRun.WhenWoken;
+        List<FollowedOrder>? orders;
+        while ((orders = TakeOrders()) is null)
+            await _host.Scheduler.DelayAsync(s_gathering, _host.Time, cancellationToken).ConfigureAwait(false);
+        var register = RegisterFor(orders);
+        if (orders.Exists(order => order.Number == 0))
+        {
+            _unpurged.UnionWith(_projections.Sets);
+            _waits = 0;
+        }
+        await register.RefreshAsync(orders, cancellationToken).ConfigureAwait(false);
+        var round = new RefoldRound(_host, _projections, register, orders.Count > 0);
+        if (register.Numbers.Last > 0)
+        {
+            job.Progress.Begin("refolding read models after a removal");
+            await round.RunAsync(_followers, _unpurged, job, cancellationToken).ConfigureAwait(false);
+        }
+        _unpurged.IntersectWith(_projections.Sets);
+        _followers = round.Followers;
+        Publish(round, orders);
+        return NextAfter(round, orders);
+    }
+
+    /// <returns>Null if more have arrived since the last call, so that further ones may follow.</returns>
+    private List<FollowedOrder>? TakeOrders()
+    {
+        lock (_lock)
+        {
+            var hasNew = _hasNewOrders;
+            _hasNewOrders = false;
+            foreach (var old in _orders.Values.Where(order => _host.Time.GetElapsedTime(order.AskedAt) > s_kept).ToList())
+                _orders.Remove(old.Token);
+            return hasNew ? null : [.. _orders.Values.Where(order => !order.IsSettled)];
+        }
+    }
+
+    private RemovalRegister RegisterFor(List<FollowedOrder> orders)
+    {
+        var isStored = _projections.Models.Plan.Site.IsFinalized();
+        if (_register?.IsStored == isStored)
+            return _register;
+        _followers = [];
+        orders.ForEach(order => order.Number = 0);
+        return _register = new RemovalRegister(_host, isStored);
+    }
+
+    private void Publish(RefoldRound round, List<FollowedOrder> orders)
+    {
+        var hasChanged = false;
+        foreach (var order in orders)
+        {
+            var isKnown = _host.Time.GetElapsedTime(order.Since) > s_longestReport;
+            List<ReadModelFinding> findings =
+            [
+                .. round.Followers.Select(each => each.FindingFor(order)).OfType<ReadModelFinding>(),
+                .. round.Findings.Select(each => each.Hold != ReadModelHold.MayBeRunning ? each
+                    : isKnown ? each with { Hold = ReadModelHold.Remains }
+                    : ReadModelFinding.Pending),
+            ];
+            hasChanged |= order.Outcome?.Findings.SequenceEqual(findings) != true;
+            lock (_lock)
+            {
+                order.Outcome = new FollowOutcome(round.Owned, findings);
+                order.IsSettled |= findings.TrueForAll(each => each.Hold == ReadModelHold.Remains);
+            }
+        }
+        if (hasChanged)
+            _changed();
+        if (orders.Count == 0)
+            Log([.. round.Followers.Where(each => each.IsStale).Select(each => each.Obstacle).OfType<string>()]);
+    }
+
+    private NextRun NextAfter(RefoldRound round, List<FollowedOrder> orders)
+    {
+        if (orders.Exists(order => !order.IsSettled) || round.Followers.Exists(each => each.IsWorking)
+            || (round.Followers.Count > 0 && round.Findings.Contains(ReadModelFinding.Pending)))
+            return NextRun.After(s_pauses.After(++_waits));
+        _waits = 0;
+        var standsIn = _projections.Sets.Select(set => set.Models.Opening.Value).OfType<OpenProjections>()
+            .SelectMany(RefoldRound.BuildsOf).Any(build => build.Sites.Any(site => site.IsStandIn));
+        return standsIn ? NextRun.After(s_standInPause) : NextRun.WhenWoken;
+    }
+
+    /// <summary>An order that waits reports its obstacles itself.</summary>
+    private void Log(List<string> obstacles)
+    {
+        foreach (var obstacle in obstacles.Except(_logged))
+            LogStale(_logger, obstacle);
+        _logged = obstacles;
+    }
+
+    [LoggerMessage(1372, LogLevel.Warning, "A read model has missed a removal. {Reason}")]
+    private static partial void LogStale(ILogger logger, string reason);
+}

@@ -1,0 +1,178 @@
+using Daybook.Core.Model;
+using Daybook.Jobs;
+using Daybook.Ledgers;
+using Daybook.Projections;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// One attempt to bring the read models of this process up to the last removal. Those that are shared with other processes are left to the
+/// owner of partition 0, so that one scan serves them all.
+/// </summary>
+/// <param name="host">The book.</param>
+/// <param name="projections">Its projections.</param>
+/// <param name="register">The removals.</param>
+/// <param name="hasOrders">Whether an order waits for the round. Otherwise it only refolds builds that have missed a removal.</param>
+internal sealed class RefoldRound(RemovalHost host, BookProjections projections, RemovalRegister register, bool hasOrders)
+{
+    private const long MostBytes = 256 << 20;
+
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_stretch = TimeSpan.FromMilliseconds(50);
+
+    private long _rested;
+
+    public bool HasOrders => hasOrders;
+
+    public BookModel Model { get; } = host.Services.Models.Now;
+
+    public HashSet<PartitionId> Owned { get; } = [.. host.Partitions.Map.All.Where(host.Local.Router.Owns)];
+
+    public List<BuildFollower> Followers { get; } = [];
+
+    /// <summary>What concerns every order: sinks that cannot be reached, and builds that are not current.</summary>
+    public List<ReadModelFinding> Findings { get; } = [];
+
+    /// <summary>Whether the read models of a set, or the timers' table, may be in its sink.</summary>
+    public static bool HasReadModels(ProjectionSet set) =>
+        set.Host is not null || set.Models.Plan.Names.Any(name => !name.Contains(':', StringComparison.Ordinal));
+
+    /// <summary>The current builds of the application's read models.</summary>
+    public static IEnumerable<HostedBuild> BuildsOf(OpenProjections open) =>
+        from projection in open.Projections
+        where projection is { IsReadModel: true, Audience.Mirror: null }
+        select open.Host.CurrentBuild(projection.Writer.Projection.Name) into build
+        where build is not null
+        select build;
+
+    public static bool IsShared(HostedBuild build) => build.Writer is IAtomicWriter { IsShared: true };
+
+    /// <summary>A silo with a sink of its own has the events of its own partitions only.</summary>
+    public Func<PartitionId, bool> PartitionsOf(HostedBuild build) =>
+        IsShared(build) || !build.Context.Site.IsSpread ? static _ => true : Owned.Contains;
+
+    /// <summary>Calls a sink that may not respond.</summary>
+    public async ValueTask<T> WithinPatienceAsync<T>(Func<CancellationToken, ValueTask<T>> call, CancellationToken cancellationToken)
+    {
+        using var late = new CancellationTokenSource(s_patience, host.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            return await call(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new DaybookException(ErrorCode.Unavailable, $"The sink has not responded within {s_patience.TotalSeconds} s.", e);
+        }
+    }
+
+    /// <param name="earlier">The followers of the last round.</param>
+    /// <param name="unpurged">The sinks that may keep the bytes of deleted rows. It is updated.</param>
+    /// <param name="job">Paces the scans.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public async ValueTask RunAsync(
+        IReadOnlyList<BuildFollower> earlier, HashSet<ProjectionSet> unpurged, Job job, CancellationToken cancellationToken)
+    {
+        var sets = new List<(ProjectionSet Set, OpenProjections Open)>();
+        foreach (var set in projections.Sets.Where(HasReadModels))
+        {
+            if (set.Models.Opening is { Value: null } closed)
+            {
+                Findings.Add(ReadModelFinding.Of(closed.Why is { } why ? RefoldErrors.NotOpen(why.Message) : null));
+                continue;
+            }
+            var open = set.Models.Opening.Value!;
+            sets.Add((set, open));
+            Followers.AddRange(BuildsOf(open).Where(IsDoneHere).Select(build =>
+                earlier.FirstOrDefault(each => each.Build == build) ?? new(build, open.Gates[build.Name], register, host.Time)));
+        }
+        await Task.WhenAll(Followers.Select(each => each.LookAsync(this, cancellationToken))).ConfigureAwait(false);
+        await RefoldAsync(job, cancellationToken).ConfigureAwait(false);
+        foreach (var (set, open) in sets)
+            await CleanAsync(set, open, unpurged, cancellationToken).ConfigureAwait(false);
+    }
+
+    private bool IsDoneHere(HostedBuild build) =>
+        IsShared(build) ? Owned.Contains(default) || build.Sites.Any(site => site.IsStandIn) : Owned.Count > 0;
+
+    private async ValueTask RefoldAsync(Job job, CancellationToken cancellationToken)
+    {
+        var stale = Followers.FindAll(each => each.IsStale);
+        var gaps = new JournalGaps(host.Storage.Value!);
+        foreach (var follower in stale)
+        {
+            var share = Math.Min(follower.Build.Context.Memory.Budget / 8, MostBytes) / stale.Count;
+            await follower.BeginAsync(gaps, share, cancellationToken).ConfigureAwait(false);
+        }
+        while (stale.FindAll(each => each.Replay is not null) is [_, ..] folding)
+        {
+            foreach (var view in folding.Select(each => each.Replay!).GroupBy(replay => replay.IsByRecord))
+                await ScanAsync([.. view], job, cancellationToken).ConfigureAwait(false);
+            var afterScan = new JournalGaps(host.Storage.Value!);
+            foreach (var follower in folding)
+                await follower.FinishAsync(afterScan, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask ScanAsync(List<Replay> replays, Job job, CancellationToken cancellationToken)
+    {
+        job.Pace.Begin();
+        _rested = host.Time.GetTimestamp();
+        try
+        {
+            await ReplayScan.RunAsync(replays, isLast: false, PaceAsync, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            replays.ForEach(replay => replay.Failure ??= e);
+        }
+
+        async ValueTask PaceAsync(CancellationToken token)
+        {
+            if (host.Time.GetElapsedTime(_rested) < s_stretch)
+                return;
+            await job.Pace.RestAsync(token).ConfigureAwait(false);
+            _rested = host.Time.GetTimestamp();
+        }
+    }
+
+    /// <summary>Drops the builds that no runner refolds, and then has the sink get rid of the deleted bytes.</summary>
+    private async ValueTask CleanAsync(ProjectionSet set, OpenProjections open, HashSet<ProjectionSet> unpurged, CancellationToken token)
+    {
+        var own = Followers.FindAll(each => each.Build.Context == open.Host.Context);
+        if (own.Exists(each => each.HasChanged))
+            unpurged.Add(set);
+        try
+        {
+            if (open.Sink is IKeepsBuilds sink && (open.Sink is ISupervisedSink ? Owned.Contains(default) : Owned.Count > 0)
+                && (hasOrders || own.Exists(each => each.Needed > 0)))
+            {
+                foreach (var kept in await ReviewAsync(sink, open, own, token).ConfigureAwait(false))
+                {
+                    unpurged.Add(set);
+                    await sink.DropAsync(kept, token).ConfigureAwait(false);
+                }
+            }
+            if (unpurged.Contains(set) && open.Sink is IPurgingStore store)
+                await store.PurgeAsync(token).ConfigureAwait(false);
+            unpurged.Remove(set);
+        }
+        catch (DaybookException e)
+        {
+            Findings.Add(ReadModelFinding.Of($"Removed data may be left in the read models' store. {e.Message}"));
+        }
+    }
+
+    private async ValueTask<List<KeptBuild>> ReviewAsync(
+        IKeepsBuilds sink, OpenProjections open, List<BuildFollower> own, CancellationToken token)
+    {
+        var builds = new EarlierBuilds(open, projections, await WithinPatienceAsync(sink.ListBuildsAsync, token).ConfigureAwait(false));
+        if (hasOrders)
+            await builds.ReviewVersionsAsync(build => own.Find(each => each.Build == build)?.Halt, token).ConfigureAwait(false);
+        foreach (var follower in own)
+            await builds.ReviewBuildsAsync(follower, register, token).ConfigureAwait(false);
+        Findings.AddRange(builds.Findings);
+        return builds.Droppable;
+    }
+}
