@@ -15,17 +15,21 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
     public static ValueTask<CoordinationRecord?> ReadLastAsync(ICoordinator records, CancellationToken cancellationToken) =>
         records.ReadAsync(BookKeys.LastRemoval, cancellationToken);
 
-    /// <summary>Stores an order.</summary>
+    /// <summary>Stores an order. A forced one also forces the unfinished order that has its id.</summary>
     /// <returns>False if an unfinished order with other content has its id.</returns>
     public async ValueTask<bool> TryPlaceAsync(RemovalOrder order, CancellationToken cancellationToken)
     {
         while (true)
         {
-            if (await ReadAsync(order.Id, cancellationToken).ConfigureAwait(false) is { } placed)
-                return placed.Kind == order.Kind && placed.Content == order.Content;
-            var bytes = JsonSerializer.SerializeToUtf8Bytes(order, RemovalJson.Default.RemovalOrder);
-            if (await coordinator.TryWriteAsync(KeyOf(order.Id), bytes, null, cancellationToken).ConfigureAwait(false) is not null)
-                return true;
+            var record = await coordinator.ReadAsync(KeyOf(order.Id), cancellationToken).ConfigureAwait(false);
+            var placed = Parse(record, RemovalJson.Default.RemovalOrder);
+            var isSame = placed is null || (placed.Kind == order.Kind && placed.Content == order.Content);
+            if (placed is not null && (placed.Force || !order.Force))
+                return isSame;
+            var stored = placed is null ? order : placed with { Force = true };
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(stored, RemovalJson.Default.RemovalOrder);
+            if (await coordinator.TryWriteAsync(KeyOf(order.Id), bytes, record?.Version, cancellationToken).ConfigureAwait(false) is not null)
+                return isSame;
         }
     }
 

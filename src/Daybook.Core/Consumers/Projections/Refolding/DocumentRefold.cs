@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text.Json;
 
 namespace Daybook.Projections;
 
@@ -39,6 +40,11 @@ internal interface IDocumentRefold
 
     /// <summary>Stores the range, after <paramref name="finish"/> has folded the last events.</summary>
     ValueTask ReplaceAsync(Func<ReadModelProgress, ValueTask> finish, CancellationToken cancellationToken);
+
+    /// <summary>Describes the stored documents that differ from the folded ones.</summary>
+    /// <param name="readModel">The <see cref="IReadModel{TDocument}"/> of all tenants.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    ValueTask<List<string>> CompareAsync(object readModel, CancellationToken cancellationToken);
 }
 
 /// <summary>Computes a projection's documents again in memory, while its read model stays in use, and then has them stored.</summary>
@@ -113,6 +119,29 @@ public sealed class DocumentRefold<TDocument>(
                 : Range;
         },
         cancellationToken);
+
+    async ValueTask<List<string>> IDocumentRefold.CompareAsync(object readModel, CancellationToken cancellationToken)
+    {
+        var stored = await ((IReadModel<TDocument>)readModel).QueryAsync(cancellationToken: cancellationToken)
+            .ToDictionaryAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        return
+        [
+            .. from key in stored.Keys.Union(_documents.Keys).Order(CodePointOrder.Instance)
+               let found = JsonOf(stored.GetValueOrDefault(key))
+               let folded = JsonOf(_documents.GetValueOrDefault(key))
+               where !JsonElement.DeepEquals(found, folded)
+               select $"'{key}' is {found.GetRawText()}, but a rebuild gives {folded.GetRawText()}",
+        ];
+    }
+
+    private JsonElement JsonOf(TDocument? document)
+    {
+        if (document is null)
+            return JsonElement.Parse("null"u8);
+        var json = new ArrayBufferWriter<byte>();
+        form.Write(document, json);
+        return JsonElement.Parse(json.WrittenSpan, new JsonDocumentOptions { MaxDepth = int.MaxValue });
+    }
 
     private IEnumerable<string> KeysWith(string prefix) => _documents.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal));
 

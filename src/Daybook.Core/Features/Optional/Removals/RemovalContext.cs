@@ -27,11 +27,11 @@ internal sealed record RemovalHost(
     /// <summary>The book in this process.</summary>
     public required Book Running { get; init; }
 
-    /// <summary>Has the stores get rid of deleted bytes.</summary>
+    /// <summary>Has the book's stores get rid of deleted bytes. The <see cref="ReadModelPlace"/> does that for the sinks.</summary>
     public async ValueTask PurgeAsync(CancellationToken cancellationToken)
     {
         var storage = Storage.Value!;
-        foreach (var store in new object?[] { storage.Ledgers, storage.Coordinator, Sink?.Invoke() }.OfType<IPurgingStore>())
+        foreach (var store in new object[] { storage.Ledgers, storage.Coordinator }.OfType<IPurgingStore>())
             await store.PurgeAsync(cancellationToken).ConfigureAwait(false);
     }
 

@@ -25,6 +25,7 @@ internal sealed class RemovalFeature : BookFeature, IHasQueries
             new ParkedConsumers(book), new ParkedNotes(book), new StoredLetters(book), new QueuedTimers(host),
             parts.Services.Add(new RemovedWarnings(book)), new OutsideCopies(book));
         var worker = parts.Services.Add(new RemovalWorker(host, parts));
+        parts.Places.Add(new ReadModelPlace(host, book.Running, new RefoldJob(host, book.Running, parts.Jobs, worker.Wake)));
         parts.Owned.Add(_ => worker.Owned());
         book.Findings.Report("removals", () => worker.Trouble);
     }

@@ -11,10 +11,12 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
     private const int MostErrorChars = 1000;
 
     private readonly Dictionary<PartitionId, RemovalRun> _runs = [];
+    private readonly HashSet<(Guid Order, PartitionId Partition)> _purged = [];
 
     /// <summary>Why a partition made no progress in the last pass; null if all did.</summary>
     public (RemovalOrder Order, PartitionId Partition, string Reason)? Failure { get; private set; }
 
+    /// <summary>Edits the partitions, and purges the book's stores.</summary>
     /// <returns>The progress of all partitions.</returns>
     public async ValueTask<RemovalProgress[]> RunAsync(RemovalStore store, RemovalOrder order, CancellationToken cancellationToken)
     {
@@ -24,25 +26,46 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
             progress[partition.Value] = await EditAsync(store, order, partition, progress, cancellationToken).ConfigureAwait(false);
         foreach (var partition in owned.FindAll(each => _runs.GetValueOrDefault(each) is { IsWaiting: true } run && run.Order == order))
             progress[partition.Value] = await EditAsync(store, order, partition, progress, cancellationToken).ConfigureAwait(false);
-        var purging = owned.FindAll(each => progress[each.Value].Step == RemovalStep.Purge);
-        var error = purging is [var first, ..]
-            ? await TryAsync(order, first, host.PurgeAsync, cancellationToken).ConfigureAwait(false)
-            : null;
-        foreach (var partition in purging)
+        var purging = owned.FindAll(each => progress[each.Value].Step == RemovalStep.Purge && !_purged.Contains((order.Token, each)));
+        if (purging is not [var first, ..])
+            return progress;
+        if (await TryAsync(order, first, host.PurgeAsync, cancellationToken).ConfigureAwait(false) is not { } error)
         {
-            progress[partition.Value] = progress[partition.Value] with
-            {
-                Step = error is null ? RemovalStep.Done : RemovalStep.Purge, Error = error,
-            };
-            await store.SaveAsync(order, partition, progress[partition.Value], cancellationToken).ConfigureAwait(false);
+            _purged.UnionWith(purging.Select(each => (order.Token, each)));
+            return progress;
         }
+        foreach (var partition in purging)
+            await SaveAsync(store, order, partition, progress, RemovalStep.Purge, error, cancellationToken).ConfigureAwait(false);
         return progress;
+    }
+
+    /// <summary>Once all journals are edited, finishes the purged partitions whose places have followed. It updates the progress.</summary>
+    public async ValueTask FollowAsync(
+        RemovalStore store, RemovalOrder order, RemovalProgress[] progress, CancellationToken cancellationToken)
+    {
+        if (Array.Exists(progress, each => each.Step < RemovalStep.Purge))
+            return;
+        foreach (var partition in host.Partitions.Map.All.Where(host.Local.Router.Owns).ToList())
+        {
+            if (progress[partition.Value].Step != RemovalStep.Purge || !_purged.Contains((order.Token, partition)))
+                continue;
+            var step = RemovalStep.Purge;
+            var error = await TryAsync(order, partition, AskAsync, cancellationToken).ConfigureAwait(false);
+            await SaveAsync(store, order, partition, progress, step, error, cancellationToken).ConfigureAwait(false);
+
+            async ValueTask AskAsync(CancellationToken token)
+            {
+                if (await newRun(order, partition).FollowAsync(token).ConfigureAwait(false))
+                    step = RemovalStep.Done;
+            }
+        }
     }
 
     /// <summary>Begins a pass, and drops what is kept for orders that are gone.</summary>
     public void Begin(List<RemovalOrder> orders)
     {
         Failure = null;
+        _purged.RemoveWhere(each => !orders.Exists(order => order.Token == each.Order));
         foreach (var (partition, _) in _runs.Where(each => !orders.Contains(each.Value.Order)).ToList())
             Drop(partition);
     }
@@ -51,6 +74,9 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
         RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress[] all, CancellationToken cancellationToken)
     {
         var progress = all[partition.Value];
+        if (_runs.GetValueOrDefault(partition) is { } busy && busy.Order != order
+            && await TryAsideAsync(store, order, partition, all, cancellationToken).ConfigureAwait(false))
+            return all[partition.Value];
         if (_runs.GetValueOrDefault(partition) is { } other && other.Order != order)
         {
             // One at a time, so that they do not restart the partition in turns.
@@ -70,6 +96,36 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
 
         ValueTask RunAsync(CancellationToken token) =>
             (_runs.GetValueOrDefault(partition) ?? (_runs[partition] = newRun(order, partition))).RunAsync(all, token);
+    }
+
+    /// <summary>An order that edits no records restarts nothing, so it need not wait for another one.</summary>
+    /// <returns>False for any other order.</returns>
+    private async ValueTask<bool> TryAsideAsync(
+        RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress[] all, CancellationToken cancellationToken)
+    {
+        RemovalRun? aside = null;
+        var error = await TryAsync(order, partition, RunAsync, cancellationToken).ConfigureAwait(false);
+        if (aside is not { EditsRecords: false })
+            return false;
+        all[partition.Value] = aside.Progress;
+        if (error is not null)
+            await SaveAsync(store, order, partition, all, aside.Progress.Step, error, cancellationToken).ConfigureAwait(false);
+        return true;
+
+        ValueTask RunAsync(CancellationToken token)
+        {
+            aside = newRun(order, partition);
+            return aside.EditsRecords ? default : aside.RunAsync(all, token);
+        }
+    }
+
+    private static async ValueTask SaveAsync(RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress[] all,
+        RemovalStep step, string? error, CancellationToken cancellationToken)
+    {
+        var changed = all[partition.Value] with { Step = step, Error = error };
+        if (changed != all[partition.Value])
+            await store.SaveAsync(order, partition, changed, cancellationToken).ConfigureAwait(false);
+        all[partition.Value] = changed;
     }
 
     /// <summary>An order that waits for one that is stuck reports its error.</summary>

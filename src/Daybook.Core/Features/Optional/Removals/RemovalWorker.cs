@@ -13,6 +13,9 @@ namespace Daybook.Core.Features;
 /// <remarks>It is one job for the process, because a removal itself restarts the ownerships that it works on.</remarks>
 internal sealed partial class RemovalWorker
 {
+    /// <summary>The places follow a burst of orders together, so they wait while more arrive, but only for so many passes.</summary>
+    private const int MostDeferrals = 8;
+
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
 
@@ -26,8 +29,8 @@ internal sealed partial class RemovalWorker
     private readonly Job? _waking;
     private volatile List<RemovalOrder> _known = [];
     private List<RemovalProgress> _unfinished = [];
-    private int _waits;
-    private bool _isWoken, _hasTakenOver, _hasPaused;
+    private int _waits, _deferrals;
+    private bool _hasPlaced, _isWoken, _hasTakenOver, _hasPaused;
 
     public RemovalWorker(RemovalHost host, FeatureParts parts)
     {
@@ -84,6 +87,7 @@ internal sealed partial class RemovalWorker
         }
         finally
         {
+            Volatile.Write(ref _hasPlaced, true);
             Wake(); // a write that failed may have taken effect
         }
     }
@@ -113,6 +117,7 @@ internal sealed partial class RemovalWorker
         if (_hasPaused)
             return NextRun.After(s_second); // one read serves the takeovers of all partitions
         Interlocked.Exchange(ref _hasTakenOver, false);
+        Volatile.Write(ref _hasPlaced, false);
         var (before, orders) = (_known, await Store.ListAsync(cancellationToken).ConfigureAwait(false));
         _pass.Begin(_known = orders);
         if (before.Except(orders).Any())
@@ -124,11 +129,19 @@ internal sealed partial class RemovalWorker
 
     private async ValueTask<NextRun> ContinueAsync(List<RemovalOrder> orders, CancellationToken cancellationToken)
     {
-        var unfinished = new List<RemovalProgress>();
+        var edited = new List<(RemovalOrder, RemovalProgress[])>();
         foreach (var order in orders)
         {
             _job.Progress.Begin($"carrying out the {order.Kind} '{order.Id}'");
-            var progress = await _pass.RunAsync(Store, order, cancellationToken).ConfigureAwait(false);
+            edited.Add((order, await _pass.RunAsync(Store, order, cancellationToken).ConfigureAwait(false)));
+        }
+        if (Volatile.Read(ref _hasPlaced) && ++_deferrals <= MostDeferrals)
+            return NextRun.Now;
+        _deferrals = 0;
+        var unfinished = new List<RemovalProgress>();
+        foreach (var (order, progress) in edited)
+        {
+            await _pass.FollowAsync(Store, order, progress, cancellationToken).ConfigureAwait(false);
             unfinished.AddRange(progress.Where(each => each.Step != RemovalStep.Done).Select(each => each with { Error = null }));
             if (!Array.TrueForAll(progress, each => each.Step == RemovalStep.Done))
                 continue;
@@ -145,7 +158,8 @@ internal sealed partial class RemovalWorker
         if (_waits == 1)
             _job.Progress.Advance();
         return unfinished.Count == 0 ? NextRun.Now
-            : _waking is not null ? NextRun.After(s_pauses.After(_waits)) // the other owners report their own parts
+            : _waking is not null || _host.Partitions.Map.All.All(_host.Local.Router.Owns)
+                ? NextRun.After(s_pauses.After(_waits)) // the other owners and the places report their own parts
             : NextRun.Blocked("It waits for partitions that this process does not own.", s_pauses.After(_waits));
     }
 

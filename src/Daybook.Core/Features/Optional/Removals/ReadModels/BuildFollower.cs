@@ -179,11 +179,7 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
     {
         documents.Begin(isFirst, _mostBytes);
         _documents = documents;
-        Replay = new Replay(build, progress, batch =>
-        {
-            documents.Fold(batch);
-            return default;
-        });
+        Replay = Replay.Into(documents, build, progress);
     }
 
     private async Task RefillAsync(Refill refill, CancellationToken cancellationToken)

@@ -1,0 +1,27 @@
+using Daybook.Projections;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Compares the documents of an idle book with a rebuild in memory, for tests of projections that handle removals.</summary>
+internal static class RebuildComparison
+{
+    /// <returns>A sentence for each document that differs.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no rebuild is possible.</exception>
+    public static async ValueTask<List<string>> RunAsync(Book book, string projection, CancellationToken cancellationToken)
+    {
+        var open = book.Running.SetOf(projection).Models.Opened();
+        var documents = open.Projections.FirstOrDefault(each => each.Writer.Projection.Name == projection)?.ReadModel;
+        if (documents is null || open.Host.CurrentBuild(projection) is not { Writer: IRefoldWriter writer } build)
+            throw Refusal($"The book has no projection '{projection}' with documents that can be refolded.");
+        var progress = await writer.ReadProgressAsync(cancellationToken).ConfigureAwait(false);
+        var categories = new RemovalImpact(EventAudience.In(build.Context, projection), book.Model).Categories;
+        if (await new JournalGaps(book.Storage.Value!).AnyInAsync(progress, categories, cancellationToken).ConfigureAwait(false))
+            throw Refusal($"Projection '{projection}' cannot be rebuilt, because events have expired. Compare it before they do.");
+        var refold = (IDocumentRefold)writer.NewRefold();
+        refold.Begin(isFirst: true, mostBytes: long.MaxValue);
+        await ReplayScan.RunAsync([Replay.Into(refold, build, progress)], isLast: true, pace: null, cancellationToken).ConfigureAwait(false);
+        return await refold.CompareAsync(documents, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static DaybookException Refusal(string why) => new(ErrorCode.InvalidArgument, why);
+}

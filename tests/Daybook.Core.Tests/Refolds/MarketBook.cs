@@ -1,0 +1,44 @@
+using Daybook.Core.Features;
+using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Upgrading;
+using Daybook.Projections;
+using Daybook.Projections.Memory;
+using Daybook.Subjects;
+using Daybook.Testing.Time;
+
+namespace Daybook.Core.Tests.Refolds;
+
+/// <summary>A market in stores that outlive a restart. The readings of its meters expire.</summary>
+internal sealed class MarketBook
+{
+    private readonly MemorySubjectKeyStore _keys = new();
+
+    public ReleasedBook Stores { get; } = new(builder => builder);
+
+    public ManualTime Time { get; } = new();
+
+    public IProjectionSink Sink { get; set; } = new MemoryProjections();
+
+    public int Partitions { get; init; } = 4;
+
+    /// <summary>Sells for 10, 20 and so on at one stall, as <c>sale/1</c>, <c>sale/2</c> and so on.</summary>
+    public static async Task SellAsync(Book book, params string[] notes)
+    {
+        foreach (var (index, note) in notes.Index())
+            Assert.IsType<Outcome.Accepted>(await book.Send(new Sell($"{index + 1}", "ann", "ann@example.org", "fish", note, 10 * (index + 1))));
+    }
+
+    public ValueTask<Book> OpenAsync(Func<DaybookBuilder, DaybookBuilder> release) => release(
+        Stores.Builder().UseSubjectKeys(_keys).UseProjectionSink(_ => new(Sink)).Configure(options => options.Partitions = Partitions)
+            .WithRetention(policies => policies.Category<Meter>(Retention.For(TimeSpan.FromDays(30))))).OpenAsync(time: Time);
+
+    public ValueTask<Book> OpenWithAsync(Func<DaybookBuilder, DaybookBuilder> projections) =>
+        OpenAsync(builder => projections(builder.AddHandlers(typeof(MarketHandlers))));
+
+    /// <summary>Deletes the readings from before the last restart.</summary>
+    public async Task ExpireAsync(Book book)
+    {
+        Time.Advance(TimeSpan.FromDays(40));
+        await book.Expiry!.WorkAsync(rests: false, default);
+    }
+}
