@@ -13,7 +13,8 @@ internal sealed class BuildRebuild(PostgresDatabase database, BuildKey current) 
     /// <summary>The condition that a row <c>r</c> of <c>runs</c> is parked at an event that its version's current build has skipped.
     /// </summary>
     internal static string IsAtSkippedEvent(SchemaName schema) => $"""
-        exists (select from {schema}.skips s join {schema}.projections p on (p.name, p.version, p.build) = (s.projection, s.version, s.build)
+        exists (select from {schema}.skips s
+            join {schema}.projections p on (p.name, p.version, p.build) = (s.projection, s.version, s.build)
             where (s.projection, s.version, s.partition, s.position) = (r.projection, r.version, r.partition, r.parked_at))
         """;
 
@@ -42,7 +43,8 @@ internal sealed class BuildRebuild(PostgresDatabase database, BuildKey current) 
         insert into {_schema}.orders (verb, projection, version, build, partition, position)
         select '{OrderDesk.Skip}', projection, version, build, partition, parked_at from {_schema}.runs r
         where projection = $1 and version = $2 and build = $3 and state = 'Parked' and {IsAtSkippedEvent(_schema)}
-            and not exists (select from {_schema}.orders o where o.projection = $1 and o.version = $2 and o.build = $3 and o.done_at is null)
+            and not exists (select from {_schema}.orders o
+                where o.projection = $1 and o.version = $2 and o.build = $3 and o.done_at is null)
         """,
         token, filling.Projection.Name, filling.Projection.Version, filling.Number);
 }

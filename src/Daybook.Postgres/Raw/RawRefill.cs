@@ -72,7 +72,8 @@ internal sealed class RawRefill(PostgresDatabase database, BuildKey build, IRela
         [.. (await _tables.ReadAsync(connection, build.Projection, token).ConfigureAwait(false)).Select(table => table.Name)];
 
     /// <summary>Finds the rows that the tables begin with, by creating them again and rolling that back.</summary>
-    private async Task<List<(string Table, string Json)>> FirstRowsAsync(NpgsqlConnection connection, string[] tables, CancellationToken token)
+    private async Task<List<(string Table, string Json)>> FirstRowsAsync(
+        NpgsqlConnection connection, string[] tables, CancellationToken token)
     {
         await connection.ExecuteAsync("savepoint trial", token).ConfigureAwait(false);
         await connection.ExecuteAsync("set local lock_timeout = '1s'", token).ConfigureAwait(false);

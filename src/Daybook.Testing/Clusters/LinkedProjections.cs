@@ -64,7 +64,8 @@ internal sealed class LinkedProjections(MemoryProjections sink, StrongBox<Guid?>
             link.CallAsync(process, () => ((IRefoldWriter)writer).ReadProgressAsync(cancellationToken), cancellationToken);
 
         public ValueTask SaveLastRemovalAsync(long number, bool onlyIfNew, CancellationToken cancellationToken = default) => link.ForWrite()
-            .CallAsync(process, () => ((IRefoldWriter)writer).SaveLastRemovalAsync(number, onlyIfNew, cancellationToken), cancellationToken);
+            .CallAsync(
+                process, () => ((IRefoldWriter)writer).SaveLastRemovalAsync(number, onlyIfNew, cancellationToken), cancellationToken);
 
         public Refold NewRefold() => ((IRefoldWriter)writer).NewRefold();
 

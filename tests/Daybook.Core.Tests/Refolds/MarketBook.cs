@@ -25,7 +25,10 @@ internal sealed class MarketBook
     public static async Task SellAsync(Book book, params string[] notes)
     {
         foreach (var (index, note) in notes.Index())
-            Assert.IsType<Outcome.Accepted>(await book.Send(new Sell($"{index + 1}", "ann", "ann@example.org", "fish", note, 10 * (index + 1))));
+        {
+            var sell = new Sell($"{index + 1}", "ann", "ann@example.org", "fish", note, 10 * (index + 1));
+            Assert.IsType<Outcome.Accepted>(await book.Send(sell));
+        }
     }
 
     public ValueTask<Book> OpenAsync(Func<DaybookBuilder, DaybookBuilder> release) => release(

@@ -19,7 +19,7 @@ public sealed class RefoldCostTests
 
         await Task.WhenAll(Enumerable.Range(0, Buyers).Select(number => book.PersonalData.ForgetAsync(new($"buyer/b{number}")).AsTask()));
 
-        Assert.Equal([KeyValuePair.Create("nobody", new Mentions(Buyers))], await book.ReadModel<Mentions>().QueryAsync().ToListAsync());
+        Assert.Equal(new Mentions(Buyers), Assert.Single(await book.ReadModel<Mentions>().QueryAsync().ToListAsync()).Value);
         Assert.InRange((Counted.Applied / Buyers) - 1, 1, Buyers / 5);
     }
 

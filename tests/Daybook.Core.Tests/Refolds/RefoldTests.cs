@@ -1,4 +1,5 @@
 using System.Text;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Projections.States;

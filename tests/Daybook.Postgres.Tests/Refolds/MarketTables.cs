@@ -60,7 +60,10 @@ public sealed class TakingsEntities(DbContextOptions<TakingsContext> options) : 
         if (projected.Body is not Sold sold)
             return;
         foreach (var key in Takings.KeysOf(sold))
-            (await context.Takings.FindAsync([key], cancellationToken) ?? context.Add(new Takings { Id = key }).Entity).Amount += sold.Amount;
+        {
+            var row = await context.Takings.FindAsync([key], cancellationToken) ?? context.Add(new Takings { Id = key }).Entity;
+            row.Amount += sold.Amount;
+        }
     }
 }
 

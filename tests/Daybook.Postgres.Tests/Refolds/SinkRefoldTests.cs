@@ -45,7 +45,8 @@ public sealed class SinkRefoldTests(SharedPostgres postgres) : IDisposable
         var database = await postgres.DatabaseAsync();
         await using var services = Services(options => options.UseNpgsql(database));
         var run = new MarketRun(seed, () => MarketRun.AddDocuments(Server(database)).AddTableProjection<TakingsTable, TakingsRow>()
-            .AddRawProjection<TakingsRaw>().AddEntityProjection<TakingsEntities>().AddMartenProjection<TakingsDocuments>().OpenAsync(services))
+            .AddRawProjection<TakingsRaw>().AddEntityProjection<TakingsEntities>().AddMartenProjection<TakingsDocuments>()
+            .OpenAsync(services))
         {
             CompareOthers = async (book, lines) =>
             {
@@ -64,7 +65,8 @@ public sealed class SinkRefoldTests(SharedPostgres postgres) : IDisposable
         async Task ExpectAsync(Book book, string projection, string query, IReadOnlyList<SaleLine> lines)
         {
             await book.Projections.EnsureCaughtUpAsync(projection);
-            Assert.Equal(Takings.Of(lines), await Sql.QueryAsync(database, $"select * from ({query}) q (line) order by line collate \"C\""));
+            var stored = await Sql.QueryAsync(database, $"select * from ({query}) q (line) order by line collate \"C\"");
+            Assert.Equal(Takings.Of(lines), stored);
         }
     }
 
@@ -120,7 +122,8 @@ public sealed class SinkRefoldTests(SharedPostgres postgres) : IDisposable
         await Sql.ExecuteAsync(database, "create view fish as select amount from takings_raw where id = 'fish'");
         await book.Admin.DeleteAggregatesAsync(s_second);
         Assert.Equal("2", await Sql.QueryAsync(database, "select * from fish"));
-        await Sql.ExecuteAsync(database, "create table likes (id text references takings_raw on delete cascade); insert into likes values ('a')");
+        await Sql.ExecuteAsync(
+            database, "create table likes (id text references takings_raw on delete cascade); insert into likes values ('a')");
 
         var report = await book.Admin.DeleteAggregatesAsync([new("sale/3")], new RemovalOptions { Force = true });
 
@@ -168,7 +171,8 @@ public sealed class SinkRefoldTests(SharedPostgres postgres) : IDisposable
 
     private DaybookBuilder Folder() => new DaybookBuilder().UseEmbedded(_folder.Path).Configure(options => options.Partitions = 2);
 
-    private DaybookBuilder Server(string database) => Folder().UsePostgresProjections(database, options => options with { RebuildShare = 1 });
+    private DaybookBuilder Server(string database) =>
+        Folder().UsePostgresProjections(database, options => options with { RebuildShare = 1 });
 
     private DaybookBuilder Market(string database) => Server(database).AddHandlers(typeof(MarketHandlers));
 

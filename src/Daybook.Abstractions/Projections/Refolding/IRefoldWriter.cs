@@ -1,7 +1,7 @@
 namespace Daybook.Projections;
 
 /// <summary>A writer whose read model can be refolded: computed again from the events that are left after a removal.</summary>
-/// <remarks>Without it, a book refuses the removals that the projection does not list in <see cref="ProjectionAttribute.Handles"/>.</remarks>
+/// <remarks>Without it, a book refuses the removals that are not listed in <see cref="ProjectionAttribute.Handles"/>.</remarks>
 public interface IRefoldWriter : IProjectionWriter
 {
     /// <summary>Reads which events the read model includes. It claims nothing, and may overlap with batches.</summary>

@@ -28,7 +28,8 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
                 return isSame;
             var stored = placed is null ? order : placed with { Force = true };
             var bytes = JsonSerializer.SerializeToUtf8Bytes(stored, RemovalJson.Default.RemovalOrder);
-            if (await coordinator.TryWriteAsync(KeyOf(order.Id), bytes, record?.Version, cancellationToken).ConfigureAwait(false) is not null)
+            var written = await coordinator.TryWriteAsync(KeyOf(order.Id), bytes, record?.Version, cancellationToken).ConfigureAwait(false);
+            if (written is not null)
                 return isSame;
         }
     }

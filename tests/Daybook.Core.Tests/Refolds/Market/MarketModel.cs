@@ -46,7 +46,8 @@ public static class MarketHandlers
     public static Decision Handle(Sell c, Sale? sale) => Decision.Emit(new Sold(c.Buyer, c.Email, c.Stall, c.Note, c.Amount));
 
     public static Decision Handle(SellTwice c, Sale? left, Sale? right) =>
-        Decision.On(c.Left).Emit(new Sold(c.Buyer, c.Email, c.Stall, "pair", 1)).On(c.Right).Emit(new Sold(c.Buyer, c.Email, c.Stall, "pair", 1));
+        Decision.On(c.Left).Emit(new Sold(c.Buyer, c.Email, c.Stall, "pair", 1))
+            .On(c.Right).Emit(new Sold(c.Buyer, c.Email, c.Stall, "pair", 1));
 
     public static Decision Handle(ReadMeter c, Meter? meter) => Decision.Emit(new Metered(c.Units));
 }

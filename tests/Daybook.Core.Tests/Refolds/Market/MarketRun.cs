@@ -56,7 +56,8 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
     private static async Task ExpectAsync<T>(Book book, IEnumerable<(string Tenant, string Key, T Document)> expected)
         where T : class => Assert.Equal(
             expected.Select(each => $"{StreamId.TenantMark}{each.Tenant}/{each.Key} = {each.Document}").Order(StringComparer.Ordinal),
-            (await book.ReadModel<T>().QueryAsync().ToListAsync()).Select(each => $"{each.Key} = {each.Value}").Order(StringComparer.Ordinal));
+            (await book.ReadModel<T>().QueryAsync().ToListAsync()).Select(each => $"{each.Key} = {each.Value}")
+                .Order(StringComparer.Ordinal));
 
     /// <summary>The book is sometimes closed in the middle. The call is then repeated. Otherwise a third tenant keeps selling.</summary>
     private async Task RemoveAsync(Func<Book, Task> remove)
@@ -170,10 +171,16 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
 
     private async Task CompareAsync()
     {
-        await ExpectAsync(_book, _lines.GroupBy(each => (each.Tenant, each.Sold.Stall), each => each.Sold).Select(stall =>
-            (stall.Key.Tenant, stall.Key.Stall, new StallLog(stall.Sum(sold => sold.Amount), string.Concat(stall.Select(s => $"{s.Note};"))))));
-        await ExpectAsync(_book, _lines.SelectMany(each => new[] { (each.Tenant, Key: each.Sold.Email ?? "nobody"), (each.Tenant, each.Sold.Note) })
-            .CountBy(each => each).Select(each => (each.Key.Tenant, each.Key.Key, new Mentions(each.Value))));
+        await ExpectAsync(_book,
+            from each in _lines
+            group each.Sold by (each.Tenant, each.Sold.Stall) into stall
+            let notes = string.Concat(stall.Select(sold => $"{sold.Note};"))
+            select (stall.Key.Tenant, stall.Key.Stall, new StallLog(stall.Sum(sold => sold.Amount), notes)));
+        await ExpectAsync(_book,
+            from each in _lines
+            from word in new[] { each.Sold.Email ?? "nobody", each.Sold.Note }
+            group each by (each.Tenant, Word: word) into same
+            select (same.Key.Tenant, same.Key.Word, new Mentions(same.Count())));
         var previous = new Dictionary<(string Tenant, string Key), Previous>();
         foreach (var (tenant, sale, _, sold) in _lines.Where(each => each.Sold.Note != "pair"))
         {

@@ -10,11 +10,11 @@ internal static class ReplayScan
 
     /// <summary>Reads until each replay has ended or failed. They must have the same view, and continue at the same position.</summary>
     /// <param name="replays">At least one.</param>
-    /// <param name="isLast">See <see cref="Replay.TakeAsync"/>.</param>
+    /// <param name="isLast">See <see cref="BuildReplay.TakeAsync"/>.</param>
     /// <param name="pace">Is awaited after each run; null while a read model waits for the scan.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public static async ValueTask RunAsync(
-        IReadOnlyList<Replay> replays, bool isLast, Func<CancellationToken, ValueTask>? pace, CancellationToken cancellationToken)
+        IReadOnlyList<BuildReplay> replays, bool isLast, Func<CancellationToken, ValueTask>? pace, CancellationToken cancellationToken)
     {
         if (!replays.Any(IsOpen))
             return;
@@ -42,10 +42,10 @@ internal static class ReplayScan
         }
     }
 
-    private static bool IsOpen(Replay replay) => replay is { HasEnded: false, Failure: null };
+    private static bool IsOpen(BuildReplay replay) => replay is { HasEnded: false, Failure: null };
 
     /// <summary>The shared tails may still have events from before the removal.</summary>
-    private static TransactionReaders ReadersOf(IReadOnlyList<Replay> replays)
+    private static TransactionReaders ReadersOf(IReadOnlyList<BuildReplay> replays)
     {
         var build = replays[0].Build;
         var ranges = replays is [var only] ? only.Audience.Ranges : null;

@@ -49,7 +49,7 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
     public string? Halt => _reach.Halt is { } halt ? RefoldErrors.Halted(Id, halt) : null;
 
     /// <summary>Set while its documents wait for a scan.</summary>
-    public Replay? Replay { get; private set; }
+    public BuildReplay? Replay { get; private set; }
 
     private ProjectionId Id => build.Writer.Projection;
 
@@ -123,7 +123,7 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
             Replay = null;
             if (replay.Failure is { } failure)
                 throw failure;
-            _isLarge = documents is Refold { IfLarge: not null } and { HasMore: true }
+            _isLarge = documents.HasMore && documents is Refold { IfLarge: not null }
                 && !await afterScan.AnyInAsync(replay.Progress, null, cancellationToken).ConfigureAwait(false);
             if (_isLarge)
                 return;
@@ -179,7 +179,7 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
     {
         documents.Begin(isFirst, _mostBytes);
         _documents = documents;
-        Replay = Replay.Into(documents, build, progress);
+        Replay = BuildReplay.Into(documents, build, progress);
     }
 
     private async Task RefillAsync(Refill refill, CancellationToken cancellationToken)
@@ -202,14 +202,14 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
         Block(null);
     }
 
-    private async ValueTask ReadAsync(Replay replay, bool isLast, CancellationToken cancellationToken)
+    private async ValueTask ReadAsync(BuildReplay replay, bool isLast, CancellationToken cancellationToken)
     {
         await ReplayScan.RunAsync([replay], isLast, pace: null, cancellationToken).ConfigureAwait(false);
         await RequireEventsAsync(replay, new JournalGaps(build.Context.Book!.Storage), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Events may expire during a scan, so the gaps are examined again after it.</summary>
-    private async ValueTask RequireEventsAsync(Replay replay, JournalGaps gaps, CancellationToken cancellationToken)
+    private async ValueTask RequireEventsAsync(BuildReplay replay, JournalGaps gaps, CancellationToken cancellationToken)
     {
         if (replay.HasPassedGap && await gaps.AnyInAsync(replay.Progress, Impact.Categories, cancellationToken).ConfigureAwait(false))
             throw new DaybookException(ErrorCode.Unavailable, "Events have expired during the refold.");

@@ -13,7 +13,7 @@ internal sealed class FollowedOrder(Guid token, string[] changes, long since)
 
     public string[] Changes => changes;
 
-    public long Since => since;
+    public long Since { get; } = since;
 
     /// <summary>The timestamp of the last call about it.</summary>
     public long AskedAt { get; set; } = since;

@@ -3,7 +3,7 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Core.Features;
 
-/// <summary>The application's read models, as a place that removals must reach. See docs/design/refolds.md.</summary>
+/// <summary>The application's read models, as a place that removals must reach. See docs/design/rebuilds.md.</summary>
 internal sealed class ReadModelPlace(RemovalHost host, BookProjections projections, RefoldJob job) : IDataPlace
 {
     public ValueTask CheckAsync(PartitionOwner owner, RemovalScope scope, IRemovalFindings findings, CancellationToken cancellationToken) =>

@@ -19,7 +19,8 @@ internal static class RebuildComparison
             throw Refusal($"Projection '{projection}' cannot be rebuilt, because events have expired. Compare it before they do.");
         var refold = (IDocumentRefold)writer.NewRefold();
         refold.Begin(isFirst: true, mostBytes: long.MaxValue);
-        await ReplayScan.RunAsync([Replay.Into(refold, build, progress)], isLast: true, pace: null, cancellationToken).ConfigureAwait(false);
+        var replay = BuildReplay.Into(refold, build, progress);
+        await ReplayScan.RunAsync([replay], isLast: true, pace: null, cancellationToken).ConfigureAwait(false);
         return await refold.CompareAsync(documents, cancellationToken).ConfigureAwait(false);
     }
 

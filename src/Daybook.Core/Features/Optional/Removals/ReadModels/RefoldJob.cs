@@ -71,7 +71,8 @@ internal sealed partial class RefoldJob
             }
             else
             {
-                _orders[token] = order = new(token, RemovalImpact.ChangesOf(scope, _host.Services.Models.Now), now);
+                order = new(token, RemovalImpact.ChangesOf(scope, _host.Services.Models.Now), now);
+                _orders.Add(token, order);
                 _hasNewOrders = true;
             }
         }
@@ -125,7 +126,8 @@ internal sealed partial class RefoldJob
             return _register;
         _followers = [];
         orders.ForEach(order => order.Number = 0);
-        return _register = new RemovalRegister(_host, isStored);
+        _register = new RemovalRegister(_host, isStored);
+        return _register;
     }
 
     private void Publish(RefoldRound round, List<FollowedOrder> orders)

@@ -39,12 +39,9 @@ internal sealed class RefoldRound(RemovalHost host, BookProjections projections,
         set.Host is not null || set.Models.Plan.Names.Any(name => !name.Contains(':', StringComparison.Ordinal));
 
     /// <summary>The current builds of the application's read models.</summary>
-    public static IEnumerable<HostedBuild> BuildsOf(OpenProjections open) =>
-        from projection in open.Projections
-        where projection is { IsReadModel: true, Audience.Mirror: null }
-        select open.Host.CurrentBuild(projection.Writer.Projection.Name) into build
-        where build is not null
-        select build;
+    public static IEnumerable<HostedBuild> BuildsOf(OpenProjections open) => open.Projections
+        .Where(each => each is { IsReadModel: true, Audience.Mirror: null })
+        .Select(each => open.Host.CurrentBuild(each.Writer.Projection.Name)).OfType<HostedBuild>();
 
     public static bool IsShared(HostedBuild build) => build.Writer is IAtomicWriter { IsShared: true };
 
@@ -115,7 +112,7 @@ internal sealed class RefoldRound(RemovalHost host, BookProjections projections,
         }
     }
 
-    private async ValueTask ScanAsync(List<Replay> replays, Job job, CancellationToken cancellationToken)
+    private async ValueTask ScanAsync(List<BuildReplay> replays, Job job, CancellationToken cancellationToken)
     {
         job.Pace.Begin();
         _rested = host.Time.GetTimestamp();

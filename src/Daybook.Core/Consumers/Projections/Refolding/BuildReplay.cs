@@ -3,7 +3,7 @@ using Daybook.Core.Consumers;
 namespace Daybook.Projections;
 
 /// <summary>Passes the events that a build includes to a refold, in the build's order. A <see cref="ReplayScan"/> feeds it.</summary>
-internal sealed class Replay
+internal sealed class BuildReplay
 {
     private readonly HostedBuild _build;
     private readonly Func<ProjectionBatch, ValueTask> _apply;
@@ -13,7 +13,7 @@ internal sealed class Replay
     /// <param name="build">The build.</param>
     /// <param name="progress">What it includes.</param>
     /// <param name="apply">Gets the batches.</param>
-    public Replay(HostedBuild build, ReadModelProgress progress, Func<ProjectionBatch, ValueTask> apply)
+    public BuildReplay(HostedBuild build, ReadModelProgress progress, Func<ProjectionBatch, ValueTask> apply)
     {
         var (mark, position) = OrderMark.Parse(progress.Position);
         var audience = EventAudience.In(build.Context, build.Name);
@@ -46,7 +46,7 @@ internal sealed class Replay
     /// <summary>Set by a scan that it shares with others. It takes nothing more then.</summary>
     public Exception? Failure { get; set; }
 
-    public static Replay Into(IDocumentRefold documents, HostedBuild build, ReadModelProgress progress) => new(build, progress, batch =>
+    public static BuildReplay Into(IDocumentRefold documents, HostedBuild build, ReadModelProgress progress) => new(build, progress, batch =>
     {
         documents.Fold(batch);
         return default;
@@ -73,7 +73,8 @@ internal sealed class Replay
     /// <param name="isCut">Whether the merge may have more transactions ready.</param>
     /// <param name="isLast">False if the progress may still grow. It then ends before the first transaction that is not included.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    public async ValueTask TakeAsync(TransactionPosition before, MergedRun run, bool isCut, bool isLast, CancellationToken cancellationToken)
+    public async ValueTask TakeAsync(
+        TransactionPosition before, MergedRun run, bool isCut, bool isLast, CancellationToken cancellationToken)
     {
         List<MergedUnit> units = [.. isLast ? run.Units.Where(IsIncluded) : run.Units.TakeWhile(IsIncluded)];
         var isWhole = isLast || units.Count == run.Units.Count;
