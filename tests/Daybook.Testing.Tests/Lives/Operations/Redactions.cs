@@ -15,6 +15,9 @@ internal sealed class Redactions(Life life)
 
     private Deployment Deployment => life.Deployment;
 
+    /// <summary>Whether a read model may be unable to follow a removal, so that the operator forces it.</summary>
+    public bool NeedsForce => life.Expected.HasLostEvents || !life.Expected.Paused.IsEmpty || Deployment.Outside.PoisonsDigests;
+
     /// <summary>The places in the book's stores that have any of some values.</summary>
     public static async Task<string> SearchAsync(Life life, IEnumerable<string> values)
     {
@@ -60,7 +63,7 @@ internal sealed class Redactions(Life life)
         life.Log.Note($"  redacts {request.Stream} at {request.Versions[0]}");
         try
         {
-            await Deployment.Book.Client.Redactions.StartAsync(request, () => Task.CompletedTask, default);
+            await Deployment.Book.Client.Redactions.StartAsync(request with { Force = NeedsForce }, () => Task.CompletedTask, default);
             return true;
         }
         finally

@@ -83,6 +83,9 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
         /// <summary>The positions of atomic projections and ordered builds.</summary>
         public ImmutableDictionary<ProjectionId, string> Positions { get; init; } = [];
 
+        /// <summary>The number of the last removal that each projection has followed.</summary>
+        public ImmutableDictionary<ProjectionId, long> Removals { get; init; } = [];
+
         public Contents At(ProjectionId id, PartitionId partition, Epoch epoch, JournalOffset next) =>
             this with { Checkpoints = Checkpoints.SetItem((id, partition), (epoch, next)) };
     }
