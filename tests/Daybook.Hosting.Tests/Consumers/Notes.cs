@@ -53,7 +53,7 @@ internal class NoteDocuments(Witness witness) : IDocumentProjection<Note>
 [Projection(Subject.Own, Order = ProjectionOrder.ByCommand)]
 internal sealed class AtomicDocuments(Witness witness) : NoteDocuments(witness);
 
-[Projection(Subject.Own)]
+[Projection(Subject.Own, Handles = HandledRemovals.All)] // it stores nothing
 internal sealed class NoteRows(Witness witness) : IRelationalProjection
 {
     public ValueTask CreateAsync(DbConnection connection, CancellationToken cancellationToken = default) => default;

@@ -30,7 +30,7 @@ public sealed record CityRow([property: Key] string City, int Sales);
 
 public sealed record StreamRow([property: Key] string Stream, string City);
 
-[Projection("by_tenant")]
+[Projection("by_tenant", Handles = HandledRemovals.TenantDeletion)]
 public sealed class ByTenant : ITableProjection<TenantRow>
 {
     public IEnumerable<RowChange<TenantRow>> ChangesOf(ProjectedEvent projected) =>
@@ -46,7 +46,7 @@ public sealed class ByCity : ITableProjection<CityRow>
         projected.Body is SoldIn sold ? [RowChange.Add(new CityRow(sold.City, 1))] : [];
 }
 
-[Projection("by_stream", Categories = ["sale"])]
+[Projection("by_stream", Categories = ["sale"], Handles = HandledRemovals.Redaction | HandledRemovals.TenantDeletion)]
 public sealed class ByStream : ITableProjection<StreamRow>
 {
     public IEnumerable<RowChange<StreamRow>> ChangesOf(ProjectedEvent projected) => projected.Body switch
@@ -67,7 +67,7 @@ public sealed class SalesContext(DbContextOptions<SalesContext> options) : DbCon
 }
 
 /// <summary>It hands its events to a delegate, and throws at those that it does not know.</summary>
-[Projection("sale_entities")]
+[Projection("sale_entities", Handles = HandledRemovals.TenantDeletion)]
 public sealed class SaleEntities(DbContextOptions<SalesContext> options) : EntityProjection<SalesContext>(options)
 {
     private readonly Func<object, string> _cityOf = body => ((SoldIn)body).City;
@@ -81,7 +81,7 @@ public sealed class SaleEntities(DbContextOptions<SalesContext> options) : Entit
     }
 }
 
-[Projection("sale_documents")]
+[Projection("sale_documents", Handles = HandledRemovals.TenantDeletion)]
 public sealed class SaleDocuments : MartenProjection
 {
     protected override void Configure(StoreOptions options)

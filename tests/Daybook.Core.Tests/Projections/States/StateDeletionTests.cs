@@ -30,7 +30,7 @@ public sealed class StateDeletionTests
         await SendAllAsync(book, new Offer("a1", 30));
         await book.Admin.PauseConsumerAsync("stall_seat", "maintenance");
 
-        await book.Admin.DeleteAggregatesAsync([new StreamId("stall-seat/a1")]);
+        await book.Admin.DeleteAggregatesAsync([new StreamId("stall-seat/a1")], new RemovalOptions { Force = true });
         await book.Admin.ResumeConsumerAsync("stall_seat");
 
         await Wait.UntilAsync(async () => await book.ReadModel<Seat>().GetAsync("a1") is null, "the document was gone");

@@ -46,11 +46,12 @@ internal sealed class BuildReplay
     /// <summary>Set by a scan that it shares with others. It takes nothing more then.</summary>
     public Exception? Failure { get; set; }
 
-    public static BuildReplay Into(IDocumentRefold documents, HostedBuild build, ReadModelProgress progress) => new(build, progress, batch =>
-    {
-        documents.Fold(batch);
-        return default;
-    });
+    public static BuildReplay Into(IDocumentRefold documents, HostedBuild build, ReadModelProgress progress) =>
+        new(build, progress, batch =>
+        {
+            documents.Fold(batch);
+            return default;
+        });
 
     /// <summary>Follows the build, which has applied more events meanwhile.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: its sink has lost commits.</exception>

@@ -1,3 +1,4 @@
+using Daybook.Core.Rpc;
 using Daybook.Diagnostics;
 
 namespace Daybook.Core.Features;
