@@ -15,7 +15,8 @@ namespace Daybook.Core.Tests.Redactions;
 /// <summary>Which copies of an old value change, and which only look like one.</summary>
 public sealed class CopiedValueTests
 {
-    private static readonly RedactionRequest s_request = new(new StreamId("till/till-number-1"), [1], [new("note")], "PCI");
+    private static readonly RedactionRequest s_request =
+        new(new StreamId("till/till-number-1"), [1], [new("note")], "PCI") { ExcludeDoubtful = true };
 
     [JsonConverter(typeof(JsonStringEnumConverter<Tender>))]
     public enum Tender { Cash, CreditCard }
@@ -76,7 +77,8 @@ public sealed class CopiedValueTests
         {
             await first.Send(new NoteAtTill("till-number-1", "none"));
             await first.Send(new PlanCount("till-number-1", Card));
-            await first.SendAsync(new AskAtTill("till-number-1", "Ann Smith", Card), id);
+            await first.Send(new NoteAtTill("other", "none"));
+            await first.SendAsync(new AskAtTill("other", "Ann Smith", Card), id);
             await ReleasedBook.TruncateAsync(first);
             await first.Send(new NoteAtTill("till-number-1", Card));
         }

@@ -12,7 +12,8 @@ public sealed class DoubtfulMatchTests
 {
     private const string Wrong = "2 Station Road", Scheduled = "daybook.command-scheduled.v1";
 
-    private static readonly RedactionRequest s_request = new(new StreamId("parcel/1"), [1], [new("address")], "Wrong person");
+    private static readonly RedactionRequest s_request =
+        new(new StreamId("parcel/1"), [1], [new("address")], "Wrong person") { ExcludeDoubtful = true };
 
     [Theory]
     [InlineData(Wrong, "12 Station Road"), InlineData(Wrong, "Flat 1, 2 Station Road"), InlineData(Wrong, Wrong)]
@@ -28,11 +29,37 @@ public sealed class DoubtfulMatchTests
         var report = await book.Admin.RedactAsync(s_request);
 
         Assert.Equal("[redacted]", await TextAsync(book, first));
-        Assert.Equal((right, $"Not to {right}."), (await TextAsync(book, confirmed), await TextAsync(book, refused)));
+        Assert.Equal((right, null), (await TextAsync(book, confirmed), await TextAsync(book, refused)));
         Assert.Equal((right, 0), (await TimerAsync(book), report.Streams[0].Timers));
         Assert.Contains("The command of the timer in version 3 of 'parcel/1'.", report.Doubtful);
         Assert.Contains($"The result of command {confirmed.CommandId}.", report.Doubtful);
-        Assert.Contains($"The rejection of command {refused.CommandId}.", report.Doubtful);
+    }
+
+    [Fact]
+    public async Task Redaction_is_refused_until_its_doubtful_matches_are_decided()
+    {
+        await using var book = await Add(new DaybookBuilder().UseMemory()).OpenAsync();
+        var labeled = await book.Send(new Label("1", Wrong));
+        await book.Send(new Confirm("1", " East"));
+
+        var refusal = await Assert.ThrowsAsync<DaybookException>(
+            () => book.Admin.RedactAsync(s_request with { ExcludeDoubtful = false }).AsTask());
+
+        Assert.Contains("The command of the timer in version 2 of 'parcel/1'.", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(Wrong, await TextAsync(book, labeled));
+    }
+
+    [Fact]
+    public async Task Short_value_leaves_the_rejections_of_its_stream_and_no_hash_confirms_it()
+    {
+        await using var book = await Add(new DaybookBuilder().UseMemory()).OpenAsync();
+        var labeled = await book.Send(new Label("1", "Ulm"));
+        var refused = await book.Send(new Ship("1", ""));
+
+        await book.Admin.RedactAsync(s_request);
+
+        Assert.Null(await TextAsync(book, refused));
+        Assert.Equal(await book.OutcomeOfAsync(labeled.CommandId), await book.SendAsync(new Label("1", "Hof"), labeled.CommandId));
     }
 
     [Theory]

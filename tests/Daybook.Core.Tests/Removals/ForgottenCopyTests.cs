@@ -7,6 +7,7 @@ using Daybook.Core.Tests.Subjects;
 using Daybook.Core.Tests.Tenants;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Servers;
 using Daybook.Servers.Leaks;
 
 namespace Daybook.Core.Tests.Removals;

@@ -28,7 +28,8 @@ public sealed class RemovalTests
         await RedactWithFaultsAsync(book, request);
 
         var after = await Readings.OfAsync(book.Book, marked);
-        Expect.None(before.OtherChangesIn(after, marked.Card, marked.Reference, "\"creditCard\""));
+        Expect.None(before.OtherChangesIn(after, marked.Card, marked.Reference, "\"creditCard\"")
+            .Where(change => !Regex.IsMatch(change, "/Detail: .* became $"))); // the redacted stream's rejections lose theirs
         Assert.DoesNotContain(marked.Card, report.ToString(), StringComparison.Ordinal);
         Assert.All(after.With(marked.Card, marked.Reference), place => Assert.True(Names(report, place), $"{place} is not in {report}"));
         Assert.Contains($"Results of commands: {CountChanged("Result")}.", report.OtherChanges);

@@ -77,13 +77,13 @@ public sealed class RedactActionTests(SharedBrowser shared) : IClassFixture<Shar
         Assert.Contains(Card, await BodyAsync(shop.Book), StringComparison.Ordinal);
     }
 
-    [Theory, InlineData(false, "Doubtful, changed only on request: The rejection"), InlineData(true, "Also changed: Rejections: 1.")]
+    [Theory, InlineData(false, "Doubtful, changed only on request: The result"), InlineData(true, "Results of commands: 2.")]
     public async Task Tool_includes_doubtful_matches_on_request(bool includes, string expected)
     {
         await using var shop = await RunningShop.StartWithOperatorAsync(book => book.AddHandlers(typeof(CardHandlers)).AddTimers());
         await shop.SendAsync(new ChargeCard("ann", "inn", Card, 1));
         await shop.SendAsync(new ChargeCard("ann", "inn", $"{Card}123", 1));
-        await shop.SendAsync(new BlockCard("ann"));
+        await shop.SendAsync(new ShowCard("ann"));
 
         var (_, output) = await InProcessTool.ToolAsync("redact", "payer/ann", "1", "--field", "card", "--reason", "PCI", "--dry-run",
             $"--include-doubtful={includes}", "--book", $"{shop.Address}", "--token", "ada");
