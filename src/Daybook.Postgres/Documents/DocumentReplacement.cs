@@ -1,4 +1,5 @@
 using System.Buffers;
+using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
 using Daybook.Projections;
 using Npgsql;
