@@ -12,10 +12,8 @@ namespace Daybook.Core.Tests.Refolds;
 internal sealed class MarketBook
 {
     private readonly MemorySubjectKeyStore _keys = new();
-
-    public ReleasedBook Stores { get; } = new(builder => builder);
-
-    public ManualTime Time { get; } = new();
+    private readonly ReleasedBook _stores = new(builder => builder);
+    private readonly ManualTime _time = new();
 
     public IProjectionSink Sink { get; set; } = new MemoryProjections();
 
@@ -31,17 +29,19 @@ internal sealed class MarketBook
         }
     }
 
-    public ValueTask<Book> OpenAsync(Func<DaybookBuilder, DaybookBuilder> release) => release(
-        Stores.Builder().UseSubjectKeys(_keys).UseProjectionSink(_ => new(Sink)).Configure(options => options.Partitions = Partitions)
-            .WithRetention(policies => policies.Category<Meter>(Retention.For(TimeSpan.FromDays(30))))).OpenAsync(time: Time);
+    /// <summary>Deletes the readings from before the last restart.</summary>
+    public static async Task ExpireAsync(Book book) => await book.Expiry!.WorkAsync(rests: false, default);
+
+    /// <summary>Each start is 40 days after the last one.</summary>
+    public ValueTask<Book> OpenAsync(Func<DaybookBuilder, DaybookBuilder> release)
+    {
+        _time.Advance(TimeSpan.FromDays(40));
+        var builder = _stores.Builder().UseSubjectKeys(_keys).UseProjectionSink(_ => new(Sink))
+            .Configure(options => options.Partitions = Partitions)
+            .WithRetention(policies => policies.Category<Meter>(Retention.For(TimeSpan.FromDays(30))));
+        return release(builder).OpenAsync(time: _time);
+    }
 
     public ValueTask<Book> OpenWithAsync(Func<DaybookBuilder, DaybookBuilder> projections) =>
         OpenAsync(builder => projections(builder.AddHandlers(typeof(MarketHandlers))));
-
-    /// <summary>Deletes the readings from before the last restart.</summary>
-    public async Task ExpireAsync(Book book)
-    {
-        Time.Advance(TimeSpan.FromDays(40));
-        await book.Expiry!.WorkAsync(rests: false, default);
-    }
 }

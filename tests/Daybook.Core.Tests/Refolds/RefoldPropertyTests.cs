@@ -9,8 +9,9 @@ public sealed class RefoldPropertyTests
     public async Task Read_models_equal_the_remaining_events(int seed)
     {
         var market = new MarketBook { Partitions = seed % 3 == 0 ? 1 : 3 };
+        var run = new MarketRun(seed, () => market.OpenAsync(MarketRun.AddDocuments)) { Restarted = MarketBook.ExpireAsync };
 
-        await new MarketRun(seed, () => market.OpenAsync(MarketRun.AddDocuments)) { Restarted = market.ExpireAsync }.RunAsync(removals: 8);
+        await run.RunAsync(removals: 8);
     }
 
     [Fact]

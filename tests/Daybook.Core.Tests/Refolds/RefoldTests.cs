@@ -179,7 +179,7 @@ public sealed class RefoldTests
             await MarketBook.SellAsync(first, "a", "b", "c");
         }
         var book = await _market.OpenWithAsync(projections);
-        await _market.ExpireAsync(book);
+        await MarketBook.ExpireAsync(book);
         await Assert.ThrowsAsync<DaybookException>(async () => await book.Streams.ReadAsync(new StreamId("meter/main")).ToListAsync());
         return book;
     }

@@ -36,11 +36,11 @@ internal sealed class Deletions(Life life)
         Expect("is found before its deletion", true, await SearchAsync() != "");
         var balance = await BalanceAsync(Partner);
         var client = new DeletionClient(Deployment.Book.Client, TenantScope.Named(s_scope.Tenant!));
+        var removal = new Redactions(life);
         var paying = Task.WhenAll(Enumerable.Range(0, random.Next(12)).Select(PayAsync));
-        await client.PlaceAsync(client.Plan(streams, user: null, force: false), default);
+        await client.PlaceAsync(client.Plan(streams, user: null, force: removal.NeedsForce), default);
         balance += (await paying).Sum();
         await Deployment.Scheduler.YieldAsync();
-        var removal = new Redactions(life);
         for (var left = random.Next(3); left > 0; left--)
             await removal.InterruptAsync(random);
         await removal.FinishAsync(random);
