@@ -67,6 +67,7 @@ public sealed class AggregateDeletionTests
         Assert.Equal(
             """
             Deletes member/ann. Events: 4. Snapshots: 0. Timers: 1. Rejections: 1.
+            Also removed: Timers that would send 'Daybook.Core.Tests.Tenants.Reward': 1.
             Stays: squad/red keeps its copies of the events of member/ann: 1.
             Stays: Readers, projections and dead letters still get the events that other aggregates keep.
             Stays: A unique value of member/ann becomes free. Its claim keeps its name, member.email/ann@example.org.

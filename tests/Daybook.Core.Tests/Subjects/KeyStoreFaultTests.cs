@@ -128,13 +128,19 @@ public sealed class KeyStoreFaultTests
         var (time, keys) = (new ManualTime(), new FailingKeys { IsShared = true });
         await using var book = await new Shop { Keys = keys }.OpenAsync(time: time);
         var begun = time.GetUtcNow();
-        var forgetting = book.PersonalData.ForgetAsync(Shop.Ann).AsTask();
+        var forgetting = book.PersonalData.ForgetAsync(Shop.Ann, new RemovalOptions { Force = true }).AsTask();
+        await Wait.UntilAsync(async () => await keys.CountForgottenAsync(default) == 1, "the key is erased");
         while (time.GetUtcNow() - begun < ForgottenSubjects.Bound)
         {
             Assert.False(forgetting.IsCompleted);
             Assert.Equal(0, await book.Streams.ReadAllAsync().CountAsync());
             time.Advance(TimeSpan.FromSeconds(1));
         }
+        await Wait.UntilAsync(() =>
+        {
+            time.Advance(TimeSpan.FromSeconds(1));
+            return forgetting.IsCompleted;
+        }, "the other processes have had their time");
         await forgetting;
         Assert.Equal(3, await book.Streams.ReadAllAsync().CountAsync());
     }

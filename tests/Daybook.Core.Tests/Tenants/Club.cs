@@ -60,7 +60,7 @@ public static class ClubHandlers
 
 public sealed record Standing(string Key, int Points);
 
-[Projection("standings")]
+[Projection("standings", Handles = HandledRemovals.AggregateDeletion)]
 public sealed class Standings : IDocumentProjection<Standing>
 {
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body switch
@@ -68,11 +68,13 @@ public sealed class Standings : IDocumentProjection<Standing>
         Joined or Scored => [projected.Recorded.Stream.Value["member/".Length..]],
         Noted { Text: ['@', ..] key } => [key],
         DataSubjectForgotten e => [e.Subject["member/".Length..]],
+        AggregateDeleted e when e.Stream.StartsWith("member/", StringComparison.Ordinal) => [e.Stream["member/".Length..]],
         _ => [],
     };
 
     public Standing? Apply(string key, Standing? document, ProjectedEvent projected) =>
-        projected.Body is DataSubjectForgotten ? null : new(key, (document?.Points ?? 0) + ((projected.Body as Scored)?.Points ?? 0));
+        projected.Body is DataSubjectForgotten or AggregateDeleted ? null
+            : new(key, (document?.Points ?? 0) + ((projected.Body as Scored)?.Points ?? 0));
 }
 
 /// <summary>Gives each new member as many points as the squad has members.</summary>

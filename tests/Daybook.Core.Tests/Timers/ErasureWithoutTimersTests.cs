@@ -20,7 +20,7 @@ public sealed class ErasureWithoutTimersTests
         var earlier = JournalManifest.Parse(record.Key, record.Value.Span) with { Timers = null };
         await released.Records.UpdateAsync(record.Key, earlier.ToBytes(), record.Version);
         await using var book = await released.OpenAsync();
-        await book.PersonalData.ForgetAsync(Shop.Ann);
+        await book.PersonalData.ForgetAsync(Shop.Ann, new RemovalOptions { Force = true });
 
         await ReleasedBook.TruncateAsync(book);
         await ReleasedBook.TruncateAsync(book); // the erasure is gone by now

@@ -16,7 +16,7 @@ public sealed record DeletionReport
 
     /// <summary>
     /// The work that goes with the aggregates, counted by kind and described as text: dead letters, parked events, outbox commands, and
-    /// the timers of other aggregates.
+    /// the timers whose commands need them.
     /// </summary>
     public IReadOnlyList<string> Removed { get; init; } = [];
 

@@ -1,7 +1,6 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Reactions;
 
