@@ -19,7 +19,7 @@ public sealed class SharedEventTests
         await club.Book.Admin.PauseConsumerAsync("squad");
         await club.AcceptAsync(club.Book, new Join("ann", "a", "red"), new Join("bob", "b", "red"), new Join("cy", "c", "blue"));
 
-        await club.Book.Admin.DeleteAggregatesAsync([s_ann, new("squad/blue")]);
+        await club.Book.Admin.DeleteAggregatesAsync([s_ann, new("squad/blue")], new RemovalOptions { Force = true });
         await club.Book.Admin.ResumeConsumerAsync("squad");
 
         for (var opened = 0; opened < 2; opened++, await club.ReopenAsync())

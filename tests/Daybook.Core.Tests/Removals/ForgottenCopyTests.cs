@@ -163,7 +163,8 @@ public sealed class ForgottenCopyTests
     {
         var order = new ForgettingPlan("member/ann").ToOrder();
 
-        Assert.Equal(("forgetting-", "forgetting", """{"subject":"member/ann"}"""), (order.Id, order.Kind, order.Content));
+        Assert.Equal(("forgetting-695fb711bcc88accbf2dbfce01df288e", "forgetting"), (order.Id, order.Kind));
+        Assert.Equal("""{"subject":"member/ann"}""", order.Content);
     }
 
     /// <summary>No search for the value would find it in upper case.</summary>

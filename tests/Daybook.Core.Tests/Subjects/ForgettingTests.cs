@@ -66,8 +66,8 @@ public sealed class ForgettingTests
         string[] expected = ["shop.ordered.v1 Encrypted", "shop.registered.v1 Plain", "shop.renamed.v1 Encrypted"];
         Assert.Equal(expected, await ListAsync(book));
         await book.PersonalData.ForgetAsync(Shop.Ann);
-        Assert.Equal(expected.Select(line => line.Replace("Encrypted", "Erased", StringComparison.Ordinal)), await ListAsync(book));
-        Assert.Equal("Ann", (await book.ReadAsync<Customer>("ann", new StreamVersion(1))).State?.Name); // what was recorded openly stays so
+        Assert.Equal(["shop.ordered.v1 Erased", "shop.renamed.v1 Erased"], await ListAsync(book));
+        Assert.Equal("[redacted]", (await book.ReadAsync<Customer>("ann", new StreamVersion(1))).State?.Name);
     }
 
     [Fact]
@@ -86,10 +86,10 @@ public sealed class ForgettingTests
     }
 
     [Fact]
-    public async Task Subject_that_the_book_does_not_know_can_be_forgotten_and_twice()
+    public async Task Subject_that_the_book_does_not_know_can_be_forgotten_by_force_and_twice()
     {
         await using var book = await _shop.OpenAsync();
-        var first = await book.PersonalData.ForgetAsync(Shop.Ann);
+        var first = await book.PersonalData.ForgetAsync(Shop.Ann, new RemovalOptions { Force = true });
         Assert.Equal(first.At, (await book.PersonalData.ForgetAsync(Shop.Ann)).At);
         Assert.IsType<Outcome.Rejected>(await book.Send(new Register("ann", "Ann", "Bonn")));
     }

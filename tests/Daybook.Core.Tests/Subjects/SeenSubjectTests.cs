@@ -19,7 +19,7 @@ public sealed class SeenSubjectTests
         await using var book = await OpenAsync();
         var boarded = await book.Send(new Board("bus", name));
         var (called, listed) = (await book.Send(new CallOut("other", "bus")), await book.Send(new ListSeats("bus")));
-        await book.PersonalData.ForgetAsync(StreamId.For("rider", "unseen"));
+        await book.PersonalData.ForgetAsync(StreamId.For("rider", "unseen"), new RemovalOptions { Force = true });
         Assert.Equal($"{name[0]}.", await ResultAsync(book, called));
         Assert.Equal(new Dictionary<string, int> { [name] = 1 }, await ResultAsync(book, listed));
 

@@ -50,7 +50,7 @@ public sealed class TenantWithoutEventsTests
             Assert.IsType<Outcome.Conflict>(await club.North.Streams.AppendAsync(new StreamId("raw/1"),
                 ExpectedVersion.Exactly(new StreamVersion(3)), new EventData[] { new("raw", default) }, club.NewId(), options));
         else if (only == "erasure")
-            await club.North.PersonalData.ForgetAsync(new StreamId($"member/{Marker}"));
+            await club.North.PersonalData.ForgetAsync(new StreamId($"member/{Marker}"), new RemovalOptions { Force = true });
         else
             await SubscribeAsync(club);
     }

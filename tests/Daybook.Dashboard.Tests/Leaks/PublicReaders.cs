@@ -39,13 +39,18 @@ internal sealed class PublicReaders(MarkedBook book)
             {
                 var methods = type.GetMethods().Concat(s_extensions.Where(each => each.GetParameters()[0].ParameterType is var first
                     && (first == type || (first.IsGenericType && first.GetGenericTypeDefinition().Name == type.Name))));
-                foreach (var method in methods.Where(each => each.DeclaringType != typeof(object) && !s_notReading.Contains(each.Name)))
+                foreach (var method in methods.Where(each => each.DeclaringType != typeof(object) && !s_notReading.Contains(each.Name)
+                    && !IsUnforcedDeletion(each)))
                     await CallAsync(method, target, population);
             }
         }
         Expect.None(_errors.Where(each => each.Value is not null).Select(each => $"{each.Key} never succeeded: {each.Value}"));
         return _texts;
     }
+
+    /// <summary>The subscriptions of earlier calls have stopped, and would refuse it. It only calls the overload with options.</summary>
+    private static bool IsUnforcedDeletion(MethodInfo method) =>
+        method.Name == "PreviewAggregateDeletionAsync" && method.GetParameters().All(each => each.ParameterType != typeof(RemovalOptions));
 
     private async Task<List<(Type, object)>> TargetsAsync(Population population)
     {

@@ -84,7 +84,7 @@ public sealed class IndirectMarkTests
     public async Task Forgotten_subject_can_have_events_whose_computed_members_have_no_data()
     {
         await using var book = await OpenAsync<Joined>();
-        await book.PersonalData.ForgetAsync(s_ann);
+        await book.PersonalData.ForgetAsync(s_ann, new RemovalOptions { Force = true });
 
         Assert.IsType<Outcome.Accepted>(await book.Send(new Record<Joined>("ann", new(null, "basic"))));
         Assert.Empty(await book.Admin.FindUnprotectedEventsAsync());
