@@ -7,6 +7,9 @@ namespace Daybook.Dashboard.Tests.Costs;
 /// <summary>The operations of <see cref="BookAdmin"/>, and the start of a book. They run in this order.</summary>
 internal static class AdminCases
 {
+    /// <summary>The book has a subscription that nobody reads.</summary>
+    private static readonly RemovalOptions s_forced = new() { Force = true };
+
     private static readonly RedactionRequest s_redaction = new(new StreamId("firm/acme"), [1], [new("method")], "Ticket 1");
 
     public static IReadOnlyList<CostCase> All { get; } =
@@ -33,14 +36,14 @@ internal static class AdminCases
         new("ResumeConsumerAsync", async book => await book.Admin.ResumeConsumerAsync("reaction:picky")),
         new("start", StartAsync) { IsClosed = true },
         new("PreviewRedactionAsync", async book => await book.Admin.PreviewRedactionAsync(s_redaction)),
-        new("PreviewAggregateDeletionAsync", async book => await book.Admin.PreviewAggregateDeletionAsync([s_redaction.Stream])),
+        new("PreviewAggregateDeletionAsync", async book => await book.Admin.PreviewAggregateDeletionAsync([s_redaction.Stream], s_forced)),
         new("BackUpAsync (first)", BackUpAsync),
         new("BackUpAsync", BackUpAsync) { Prepare = book => BookContent.AcceptAsync(book.Book, new Order("coffee", 1)) },
         OnCopy("RetireReactionAsync", async book => await book.Admin.RetireReactionAsync("removed")),
         OnCopy("RetireSubscriptionAsync", async book => await book.Admin.RetireSubscriptionAsync("unused")),
         OnCopy("RedactAsync", async book => await book.Admin.RedactAsync(s_redaction)),
-        OnCopy("DeleteAggregatesAsync", async book => await book.Admin.DeleteAggregatesAsync([s_redaction.Stream])),
-        OnCopy("DeleteTenantAsync", async book => await book.Admin.DeleteTenantAsync("north")),
+        OnCopy("DeleteAggregatesAsync", async book => await book.Admin.DeleteAggregatesAsync([s_redaction.Stream], s_forced)),
+        OnCopy("DeleteTenantAsync", async book => await book.Admin.DeleteTenantAsync("north", s_forced)),
         new("TruncateAsync", async book => await book.Admin.TruncateAsync(default, book.Book.Partitions[0].Head!.Value))
         {
             IsOnCopy = true, Prepare = async book => await book.Admin.RetireReactionAsync("removed"),

@@ -45,8 +45,8 @@ internal static class ToolCases
         Closed("export --to {all}"), Closed("export --tenant north --to {north}"),
         Closed("restore --from {backups} --book {restored}"),
         .. OnCopies(
-            Running("redact firm/acme 1 --field method --reason test --yes"), Running("tenants delete north --yes"),
-            Running("aggregates delete firm/acme --yes"),
+            Running("redact firm/acme 1 --field method --reason test --yes"), Running("tenants delete north --yes --force"),
+            Running("aggregates delete firm/acme --yes --force"),
             Closed("import jsonl --from {north}"), Closed("copy adopt --under {backups}"),
             Closed("repartition --to {larger} --partitions 3"), Closed("delete --id {id} --yes")),
     ];

@@ -71,16 +71,17 @@ public sealed class RemovalTests
     {
         await using var book = await FillAsync(new Variant((seed & 7) | 8 | ((seed & ~7) << 1)));
         var (marked, control) = (book.Marked, await Readings.OfAsync(book.Book, book.Control));
+        var forced = new RemovalOptions { Force = true }; // its subscriptions have stopped
         using var begun = new CancellationTokenSource();
 
         book.FailReads(3);
-        var deleting = book.Book.Admin.DeleteTenantAsync(marked.Tenant!, cancellationToken: begun.Token).AsTask();
+        Task deleting = book.Book.Admin.DeleteTenantAsync(marked.Tenant!, forced, cancellationToken: begun.Token).AsTask();
         await Wait.UntilAsync(
             async () => deleting.IsCompleted || await book.Book.Client.Removals.ListAsync(default) is [_, ..], "it has begun");
         await begun.CancelAsync();
         await deleting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await book.RestartAsync();
-        await book.Book.Admin.DeleteTenantAsync(marked.Tenant!).AsTask().WaitAsync(Wait.Limit);
+        await book.Book.Admin.DeleteTenantAsync(marked.Tenant!, forced).AsTask().WaitAsync(Wait.Limit);
 
         await book.FireTimersAsync(book.Control);
         Expect.None(await FindAsync(book, marked.Card, marked.Reference, marked.Name));
