@@ -23,6 +23,8 @@ internal sealed record Truncation(int Partition, long Before);
 /// <param name="Tenant">The tenant whose plain key the stream has; null for a stored name.</param>
 /// <param name="DryRun">Whether to report only.</param>
 /// <param name="IncludeDoubtful">Whether doubtful matches are replaced too.</param>
+/// <param name="ExcludeDoubtful">Whether to leave those matches as they are.</param>
+/// <param name="Force">Whether to proceed past unreachable read models.</param>
 internal sealed record Redaction(
     string Stream, long[] Versions, RedactedField[] Fields, string Reason, string? Tenant = null, bool DryRun = false,
     bool IncludeDoubtful = false, bool ExcludeDoubtful = false, bool Force = false);

@@ -129,7 +129,7 @@ public sealed class KeyStoreFaultTests
         await using var book = await new Shop { Keys = keys }.OpenAsync(time: time);
         var begun = time.GetUtcNow();
         var forgetting = book.PersonalData.ForgetAsync(Shop.Ann, new RemovalOptions { Force = true }).AsTask();
-        await Wait.UntilAsync(async () => await keys.CountForgottenAsync(default) == 1, "the key is erased");
+        await Wait.UntilAsync(async () => await keys.FindAsync([Shop.Ann.Value], default) is [_], "the key is erased");
         while (time.GetUtcNow() - begun < ForgottenSubjects.Bound)
         {
             Assert.False(forgetting.IsCompleted);
