@@ -20,7 +20,7 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
 
     /// <summary>The attempt of a reaction that the calling code runs in; null outside of one.</summary>
     public static RunningReaction? Reaction =>
-        CurrentReaction.Running is var (context, delivery, book) ? new RunningReaction(context, delivery, book) : null;
+        CurrentReaction.Running is var (_, _, context, delivery, book) ? new RunningReaction(context, delivery, book) : null;
 
     /// <summary>What is registered at the moment, including plugins.</summary>
     public BookCatalog Catalog => BookCatalog.Of(client.Models.Now);

@@ -16,11 +16,10 @@ internal sealed class CurrentReaction : IDisposable
     public static CommandOptions? Options => Running?.Context.FromEvent;
 
     /// <summary>Makes a reaction the current one for the calling method and all that it starts, until the result is disposed.</summary>
-    public static CurrentReaction Enter(ReactionContext context, Delivery delivery, IReactingBook book) =>
-        s_current.Value = new CurrentReaction(new Attempt(context, delivery, book));
+    public static CurrentReaction Enter(Attempt attempt) => s_current.Value = new CurrentReaction(attempt);
 
     /// <summary>Background work that the reaction started keeps the execution context, but no longer acts for the event.</summary>
     public void Dispose() => _attempt = null;
 
-    internal sealed record Attempt(ReactionContext Context, Delivery Delivery, IReactingBook Book);
+    internal sealed record Attempt(string Reaction, RecordedEvent Event, ReactionContext Context, Delivery Delivery, IReactingBook Book);
 }

@@ -15,6 +15,9 @@ internal sealed class Redactions(Life life)
 
     private Deployment Deployment => life.Deployment;
 
+    /// <summary>Whether a read model may be unable to follow a removal, so that the operator forces it.</summary>
+    public bool NeedsForce => life.Expected.HasLostEvents || !life.Expected.Paused.IsEmpty || Deployment.Outside.PoisonsDigests;
+
     /// <summary>The places in the book's stores that have any of some values.</summary>
     public static async Task<string> SearchAsync(Life life, IEnumerable<string> values)
     {
@@ -46,7 +49,7 @@ internal sealed class Redactions(Life life)
         if (await SearchAsync(life, [chosen.Card]) == "")
             throw new DifferenceException([new Difference("search", $"for {chosen.Card}", "its ledger", "nothing")]);
         var replacement = s_replacements[random.Next(s_replacements.Length)];
-        if (!await TryStartAsync(new RedactionRequest(stream, [version], [new("card", replacement)], "PCI")))
+        if (!await TryStartAsync(new RedactionRequest(stream, [version], [new("card", replacement)], "PCI") { ExcludeDoubtful = true }))
             return false;
         life.Expected.Redacted = life.Expected.Redacted.Add(chosen.Card, replacement ?? "[redacted]");
         for (var left = random.Next(3); left > 0; left--)
@@ -60,7 +63,7 @@ internal sealed class Redactions(Life life)
         life.Log.Note($"  redacts {request.Stream} at {request.Versions[0]}");
         try
         {
-            await Deployment.Book.Client.Redactions.StartAsync(request, () => Task.CompletedTask, default);
+            await Deployment.Book.Client.Redactions.StartAsync(request with { Force = NeedsForce }, () => Task.CompletedTask, default);
             return true;
         }
         finally
