@@ -49,8 +49,8 @@ internal sealed class RawRefill(PostgresDatabase database, BuildKey build, IRela
         await connection.ExecuteAsync(Together(tables.Select(table => $"delete from {table}")), token).ConfigureAwait(false);
         if (first.Count > 0)
         {
-            var inserts = first.Select((rows, i) =>
-                $"insert into {rows.Table} overriding system value select * from json_populate_recordset(null::{rows.Table}, ${i + 1}::json)");
+            var inserts = first.Select((rows, i) => $"insert into {rows.Table} overriding system value " +
+                $"select * from json_populate_recordset(null::{rows.Table}, ${i + 1}::json)");
             await connection.ExecuteAsync(Together(inserts), token, [.. first.Select(rows => rows.Json)]).ConfigureAwait(false);
         }
         await replay(progress, ApplyAsync).ConfigureAwait(false);

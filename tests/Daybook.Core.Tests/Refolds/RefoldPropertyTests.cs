@@ -3,7 +3,7 @@ namespace Daybook.Core.Tests.Refolds;
 /// <summary>Read models in memory equal a plain model after any mix of removals, restarts and retention.</summary>
 public sealed class RefoldPropertyTests
 {
-    public static TheoryData<int> Seeds => Tier.Range(1, 60, [1, 2, 3]);
+    public static TheoryData<int> Seeds => Tier.Range(1, 60, [2, 3]);
 
     [Theory, MemberData(nameof(Seeds))]
     public async Task Read_models_equal_the_remaining_events(int seed)

@@ -88,7 +88,7 @@ internal sealed class BookFeeds(
     public async ValueTask<JournalExtent> ExtentAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var feed = await OpenLedgersAsync(partition, cancellationToken).ConfigureAwait(false);
-        await scheduler.DelayAsync(s_patience, time, cancellationToken).ConfigureAwait(false);
+        await scheduler.DelayAsync(s_patience, scheduler.RunningClock(time), cancellationToken).ConfigureAwait(false);
         var end = EndOf(partition, await feed.RangeAsync(cancellationToken).ConfigureAwait(false));
         return JournalExtent.Of(partition, feed.Manifest, end, await FormerAsync(cancellationToken).ConfigureAwait(false))
             with { MayEndLater = true };
@@ -97,7 +97,7 @@ internal sealed class BookFeeds(
     public async ValueTask<LedgerFeed> OpenLedgersAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var opened = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
-        var feed = await LedgerFeed.OpenAsync(partition, opened.Ledgers, opened.Coordinator, scheduler, time,
+        var feed = await LedgerFeed.OpenAsync(partition, opened.Ledgers, opened.Coordinator, scheduler, scheduler.RunningClock(time),
             cancellationToken).ConfigureAwait(false);
         Limit(feed.Reader);
         feed.Reader.Clock = Clock;

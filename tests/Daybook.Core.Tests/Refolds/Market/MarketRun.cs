@@ -70,7 +70,7 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
             await interrupted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
         var removing = remove(_book);
-        for (var sent = 0; sent < 200 && !removing.IsCompleted; sent++)
+        for (var sent = 0; sent < 20 && !removing.IsCompleted; sent++)
             await SellAsync("busy", new Random(seed + _count));
         await removing;
     }

@@ -2,7 +2,6 @@ using Daybook.Core.Model;
 using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Projections;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;
 
