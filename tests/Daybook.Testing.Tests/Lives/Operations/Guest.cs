@@ -32,7 +32,8 @@ internal sealed class Guest(Life life, int number)
     public async Task RegisterAsync()
     {
         await SendAsync(new Register($"{Secret}c", $"{Secret}@example.org"), new Register($"{Secret}d", $"{Secret}@example.com"));
-        await Scope.PersonalDataIn(life.Deployment.Book).ForgetAsync(StreamId.For("customer", $"{Secret}d"));
+        var options = new RemovalOptions { Force = new Redactions(life).NeedsForce };
+        await Scope.PersonalDataIn(life.Deployment.Book).ForgetAsync(StreamId.For("customer", $"{Secret}d"), options);
     }
 
     /// <summary>How the book answers one more command.</summary>
