@@ -175,6 +175,6 @@ internal sealed partial class RefoldJob
         _logged = obstacles;
     }
 
-    [LoggerMessage(1372, LogLevel.Warning, "A read model has missed a removal. {Reason}")]
+    [LoggerMessage(1373, LogLevel.Warning, "A read model has missed a removal. {Reason}")]
     private static partial void LogStale(ILogger logger, string reason);
 }
