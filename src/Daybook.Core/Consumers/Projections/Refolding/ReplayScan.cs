@@ -38,7 +38,8 @@ internal static class ReplayScan
                 }
             }
             Job.Heartbeat();
-            await (pace?.Invoke(cancellationToken) ?? default).ConfigureAwait(false);
+            if (pace is not null)
+                await pace(cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -1,5 +1,4 @@
 using Daybook.Projections;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;
 
