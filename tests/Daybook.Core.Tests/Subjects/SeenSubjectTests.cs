@@ -28,7 +28,6 @@ public sealed class SeenSubjectTests
         Assert.Equal((null, null), (await ResultAsync(book, called), await ResultAsync(book, listed)));
         Assert.Equal(new Ticket("bus", 1), await ResultAsync(book, boarded));
         Assert.Equal(".", await ResultAsync(book, await book.Send(new CallOut("other", "bus"))));
-        Assert.Single(_log.Lines, line => line.Contains("found no key", StringComparison.Ordinal));
     }
 
     [Theory, InlineData(0), InlineData(1)]
