@@ -85,20 +85,6 @@ public sealed class PersonalValueTests
     }
 
     [Fact]
-    public async Task Text_of_a_timer_is_erased_if_its_handler_could_see_a_personal_state()
-    {
-        await PlanAsync(new Remind("ann", "desk", "first"), Email);
-        await using var book = await Place(new()).OpenAsync();
-        await book.Send(new Nudge("ann"));
-        var stored = await book.StoredEventsAsync().Select(e => book.Model.Codec.Read(e)).OfType<CommandScheduled>().LastAsync();
-        var timer = new StoredCommand(Guid.NewGuid(), stored.Command, stored.Body, "test", null, null, null);
-        Assert.DoesNotContain(Email, Encoding.UTF8.GetString(timer.Body), StringComparison.OrdinalIgnoreCase);
-        Assert.Equal("ANN@EXAMPLE.ORG|again", Assert.IsType<Outcome.Accepted>(await timer.SendAsync(book, default)).Result);
-        await book.PersonalData.ForgetAsync(s_ann);
-        Assert.Equal("|", Assert.IsType<Outcome.Accepted>(await (timer with { Id = Guid.NewGuid() }).SendAsync(book, default)).Result);
-    }
-
-    [Fact]
     public async Task Book_whose_only_personal_data_is_in_a_timer_refuses_another_key_store()
     {
         await PlanAsync(new Before.Mail { Guest = "ann", To = Email });
@@ -221,8 +207,6 @@ public sealed class PersonalValueTests
     [EventType("inn.paid", ChangesState = false)]
     internal sealed record PaidAsFee([PersonalData] string? Payer, decimal Fee);
 
-    internal sealed record Nudge(string Guest);
-
     internal sealed record Guest(string? Email)
     {
         public static Guest Create(Arrived e) => new(e.Email);
@@ -243,9 +227,6 @@ public sealed class PersonalValueTests
             Decision.Emit(new Arrived(c.Email)).Schedule(c.Timer, context.Time.AddDays(c.Days), "mail");
 
         public static Decision<string> Handle(Remind c, Guest guest) => Decision.Nothing.Return($"{c.To}|{c.Text}");
-
-        public static Decision Handle(Nudge c, Guest guest, CommandContext context) =>
-            Decision.Nothing.Schedule(new Remind(c.Guest, guest.Email!.ToUpperInvariant(), "again"), context.Time.AddDays(1), "nudge");
 
         public static Decision Handle(Bounce c, Guest guest) => throw new InvalidOperationException($"{c.To} has bounced");
 

@@ -77,7 +77,7 @@ public sealed class RedactActionTests(SharedBrowser shared) : IClassFixture<Shar
         Assert.Contains(Card, await BodyAsync(shop.Book), StringComparison.Ordinal);
     }
 
-    [Theory, InlineData(false, "Doubtful, changed only on request: The result"), InlineData(true, "Results of commands: 2.")]
+    [Theory, InlineData(false, "Doubtful, changed only on request: The result"), InlineData(true, "Also changed: Results")]
     public async Task Tool_includes_doubtful_matches_on_request(bool includes, string expected)
     {
         await using var shop = await RunningShop.StartWithOperatorAsync(book => book.AddHandlers(typeof(CardHandlers)).AddTimers());
@@ -89,6 +89,7 @@ public sealed class RedactActionTests(SharedBrowser shared) : IClassFixture<Shar
             $"--include-doubtful={includes}", "--book", $"{shop.Address}", "--token", "ada");
 
         Assert.Contains(expected, output, StringComparison.Ordinal);
+        Assert.Equal(!includes, output.Contains("Doubtful", StringComparison.Ordinal));
     }
 
     [SkippableFact(typeof(MissingToolException))]

@@ -17,9 +17,7 @@ internal interface IValueTransform
     /// <param name="events">The events as they are written; changed in place.</param>
     /// <param name="scheduled">The commands, each with the index of its event.</param>
     /// <param name="stream">The stream.</param>
-    /// <param name="seen">The states with a <see cref="FoldDependency"/> that the handler could see.</param>
-    void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream,
-        List<(Target Target, object State)> seen);
+    void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream);
 
     /// <summary>Notes that an event was folded into a state with a <see cref="FoldDependency"/>.</summary>
     /// <param name="model">The model of the state.</param>

@@ -72,7 +72,7 @@ internal sealed class DecisionPlan
         AggregateLookup? lookup, long time, bool guesses)
     {
         Clear();
-        _folder.Begin(request, time, targets, states);
+        _folder.Begin(request, time);
         decision?.CopyTo(_emissions);
         if (decision is not null && _pending is not null && request.Binding is { LostTimers: [_, ..] })
             LostTimerCheck.Run(_pending, request, targets[..request.Named], states);

@@ -7,7 +7,6 @@ namespace Daybook.Core.Partition;
 /// <param name="checks">See <see cref="BookModel.ChecksFolds"/>.</param>
 internal sealed class EventFolder(bool checks)
 {
-    private readonly List<(Target Target, object State)> _dependent = [];
     private WriteRequest? _request;
     private long _time;
     private EventMetadata? _metadata;
@@ -15,16 +14,9 @@ internal sealed class EventFolder(bool checks)
     /// <summary>The streams of the current command that get only timers, or events that their states do not take.</summary>
     public List<StreamId> Unchanged { get; } = [];
 
-    /// <summary>Names the command whose events follow, and its time in UTC ticks, with the states that it has seen; null for none.
-    /// </summary>
-    public void Begin(WriteRequest? request, long time, ReadOnlySpan<Target> targets = default, ReadOnlySpan<StreamState> states = default)
+    /// <summary>Names the command whose events follow, and its time in UTC ticks; null for none.</summary>
+    public void Begin(WriteRequest? request, long time)
     {
-        _dependent.Clear();
-        for (var i = 0; i < targets.Length; i++)
-        {
-            if (targets[i].Model.Dependency is not null && states[i].State is { } state)
-                _dependent.Add((targets[i], state));
-        }
         _request = request;
         _time = time;
         _metadata = null;
@@ -62,7 +54,7 @@ internal sealed class EventFolder(bool checks)
         if (!isChanged)
             Unchanged.Add(target.Stream);
         if (timers is not null)
-            target.Model.Codec.Transform.SealCommands(events, timers, target.Stream, _dependent);
+            target.Model.Codec.Transform.SealCommands(events, timers, target.Stream);
         return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
@@ -45,7 +46,7 @@ internal static class OutboxBodies
         {
             try
             {
-                return entry with { Body = values.SealTimer(request.Command!, entry.Body, request.First.Stream, _ => false) };
+                return entry with { Body = values.SealTimer(request.Command!, entry.Body, request.First.Stream, FrozenSet<string>.Empty) };
             }
             catch (LoadNeededException needed)
             {

@@ -53,26 +53,18 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
         return encoded with { Data = _cipher.Seal(personal, value, encoded.Data, stream) };
     }
 
-    /// <remarks>The other events show whom the commands are about, and which text is personal. Text that may come from a personal
-    /// state cannot be told from other text, so all of it is encrypted, as in a result.</remarks>
-    public void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream,
-        List<(Target Target, object State)> seen)
+    /// <remarks>The other events show whom the commands are about, and which text is personal.</remarks>
+    public void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream)
     {
-        if (Values is null || !scheduled.Exists(each => Values.Commands.ContainsKey(each.Command.GetType())))
+        if (Values is null)
             return;
         var personal = PersonalOutcomes.SealedEvents(events).ToArray();
         var subject = PersonalOutcomes.SubjectOf(personal, stream);
         var texts = personal.SelectMany(TextsOf).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        var inStates = Values
-            .KeysToWrite([.. seen.SelectMany(each => States.Of(each.Target, each.State)).Distinct().Take(SeenSubjects.Most)])
-            .FindAll(key => key.ForgottenAt is null).ConvertAll(key => key.Subject);
-        if (personal.Length == 0 && inStates is [var first, ..] && !inStates.Contains(subject.Value))
-            subject = new StreamId(first);
-        Predicate<string> isPersonal = inStates.Count > 0 ? _ => true : texts.Contains;
         foreach (var (index, command) in scheduled)
         {
             var stored = (CommandScheduled)codec.Open((EventData)events[index]);
-            if (Values.SealTimer(command, stored.Body, subject, isPersonal) is var body && body != stored.Body)
+            if (Values.SealTimer(command, stored.Body, subject, texts) is var body && body != stored.Body)
                 events[index] = codec.Encode(stored with { Body = body });
         }
     }

@@ -53,16 +53,16 @@ internal sealed class PersonalValues(
     /// <exception cref="KeysNeededException">A key is not loaded.</exception>
     public byte[] Seal(object value, ReadOnlyMemory<byte> json, StreamId subject) => Seal(_types[value.GetType()], value, json, subject);
 
-    /// <summary>The same for the command of a timer. A member without a mark is encrypted too if its text is personal.</summary>
+    /// <summary>The same for the command of a timer. A member without a mark is encrypted too if it is one of the personal texts.</summary>
     /// <exception cref="KeysNeededException">A key is not loaded.</exception>
-    public byte[] SealTimer(object command, byte[] json, StreamId subject, Predicate<string> isPersonal)
+    public byte[] SealTimer(object command, byte[] json, StreamId subject, IReadOnlySet<string> personal)
     {
-        if (!Commands.TryGetValue(command.GetType(), out var type))
+        if (!Commands.TryGetValue(command.GetType(), out var type) || (personal.Count == 0 && !Has(type.Type)))
             return json;
         var (marked, body) = (_types.GetValueOrDefault(type.Type)?.Members ?? [], JsonElement.Parse(json));
         var members = Array.FindAll(type.Members, member => marked.Contains(member)
             || (body.TryGetProperty(member.Name, out var value) && value.ValueKind == JsonValueKind.String
-                && isPersonal(value.GetString()!)));
+                && personal.Contains(value.GetString()!)));
         return members.Length == 0 ? json : Seal(type with { Members = members }, command, json, subject);
     }
 
