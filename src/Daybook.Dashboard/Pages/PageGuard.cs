@@ -39,7 +39,7 @@ internal sealed class PageGuard(PageToken? token, bool allowsLocal)
     private bool Admits(HttpContext context)
     {
         var metadata = context.GetEndpoint()?.Metadata;
-        var isChosen = OpenGatewayWarning.HasAuthorization(metadata);
+        var isChosen = metadata is not null && metadata.Any(item => item is IAuthorizeData or IAllowAnonymous or AuthorizationPolicy);
         var hasPolicy = isChosen && metadata!.GetMetadata<IAllowAnonymous>() is null;
         return hasPolicy || (allowsLocal && IsFromHere(context)) || (token?.IsIn(context.Request) ?? isChosen);
     }
