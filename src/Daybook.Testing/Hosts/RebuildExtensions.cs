@@ -1,4 +1,3 @@
-using Daybook.Core.Features;
 using Daybook.Projections;
 using Daybook.Testing.Scenarios;
 
@@ -24,7 +23,8 @@ public static class RebuildExtensions
         ArgumentNullException.ThrowIfNull(book);
         ArgumentNullException.ThrowIfNull(projection);
         await book.WaitUntilSettledAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        if (await RebuildComparison.RunAsync(book, projection, cancellationToken).ConfigureAwait(false) is [_, ..] differences)
+        var differences = await IBookHost.Of(book).CompareWithRebuildAsync(projection, cancellationToken).ConfigureAwait(false);
+        if (differences.Count > 0)
             throw new ScenarioException($"{differences.Count} documents of projection '{projection}' differ from a rebuild:" +
                 string.Concat(differences.Take(MostDifferences).Select(each => $"{Environment.NewLine}  {each}")));
     }

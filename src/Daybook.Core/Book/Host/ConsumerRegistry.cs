@@ -17,6 +17,15 @@ internal class ConsumerRegistry(Func<StoredBook> book)
     public async Task<IEnumerable<string>> ReactionsAsync(CancellationToken token) =>
         (await Stored.Progress.ListAsync(token).ConfigureAwait(false)).Select(each => each.Reaction);
 
+    /// <summary>The same for one partition.</summary>
+    public async Task<IEnumerable<string>> ReactionsInAsync(PartitionId partition, CancellationToken token) =>
+        (await Stored.Progress.ListAsync(token).ConfigureAwait(false))
+            .Where(each => each.Partition == partition).Select(each => each.Reaction);
+
+    /// <returns>Null if the side effect has no recorded progress in the partition.</returns>
+    public async Task<ProgressState?> ProgressOfAsync(string reaction, PartitionId partition, CancellationToken token) =>
+        await Stored.Progress.ReadAsync(reaction, partition, token).ConfigureAwait(false);
+
     /// <summary>The records that <see cref="AbandonedReactions"/> has marked, except those of reactions that are known to run.</summary>
     public async Task<List<(string Reaction, PartitionId Partition, ProgressState State)>> AbandonedAsync(
         IEnumerable<(string Reaction, PartitionId Partition)> running, CancellationToken token)
@@ -88,7 +97,7 @@ internal class ConsumerRegistry(Func<StoredBook> book)
     }
 
     /// <returns>Null if there is none. One with a damaged record cannot continue, and does not count.</returns>
-    private async Task<StoredSubscription?> FindSubscriptionAsync(string name, CancellationToken token)
+    public async Task<StoredSubscription?> FindSubscriptionAsync(string name, CancellationToken token)
     {
         var record = await Stored.ReadSubscriptionAsync(name, token).ConfigureAwait(false);
         try

@@ -51,6 +51,10 @@ internal interface IBookHost : ITenantHost
     /// <summary>The same outside any scope.</summary>
     IDisposable LeaveTenant() => Ambient.Enter(default(TenantScope));
 
+    /// <inheritdoc cref="IRebuildComparison.RunAsync"/>
+    ValueTask<List<string>> CompareWithRebuildAsync(string projection, CancellationToken cancellationToken) =>
+        Local!.Engine.Local.Features.Get<IRebuildComparison>().RunAsync(projection, cancellationToken);
+
     IReadModel<TDocument> ITenantHost.ReadModelIn<TDocument>(TenantScope scope) =>
         new InjectedReadModel<TDocument>(() => ReadModels, () => scope, acceptsStoredKeys: false);
 

@@ -34,9 +34,9 @@ internal sealed record Backlog(
         if (book.Running.Progress.Switch.IsOff) // the work of a separated copy belongs to the original
             return all;
         var open = book.Running.Sets.SelectMany(set => set.Models.Opening.Value?.Projections ?? []).ToList();
-        var recorded = await book.Storage.Value!.Progress.ListAsync(cancellationToken).ConfigureAwait(false);
+        var recorded = await book.Running.Registry.ReactionsInAsync(partition, cancellationToken).ConfigureAwait(false);
         var names = open.Where(each => each.Kind.Has(ConsumerTraits.HoldsSuspension)).Select(each => each.Writer.Projection.Name)
-            .Union(recorded.Where(each => each.Partition == partition).Select(each => each.Reaction))
+            .Union(recorded)
             .Except([FailedTimers.Id.Name, TimerWriter.Identity.Name]);
         all.AddRange(names.Select(name => Of(book, name, open.Find(each => each.Writer.Projection.Name == name), partition)));
         return all;
@@ -57,7 +57,7 @@ internal sealed record Backlog(
             var status = open is null ? null : book.Running.StatusOf(id, partition).FirstOrDefault();
             if (status is { State: ProjectionState.Running or ProjectionState.CatchingUp })
                 return (status.Checkpoint, null);
-            var stored = await book.Storage.Value!.Progress.ReadAsync(name, partition, token).ConfigureAwait(false);
+            var stored = await book.Running.Registry.ProgressOfAsync(name, partition, token).ConfigureAwait(false);
             var next = open is null && stored is null or { IsRetired: true } ? long.MaxValue
                 : Math.Max(stored?.Next.Value ?? 0, status?.Checkpoint.Value ?? 0);
             return (new(next), open is null ? "is not registered" : status?.State switch
@@ -86,10 +86,9 @@ internal sealed record Backlog(
 
         async ValueTask<(JournalOffset, string?)> LookAsync(CancellationToken token)
         {
-            if (await new SubscriptionRecord(book.Engine.Local, name).ReadAsync(token).ConfigureAwait(false) is not { } state)
+            if (await book.Running.Registry.FindSubscriptionAsync(name, token).ConfigureAwait(false) is not { } now)
                 return (new(long.MaxValue), null);
-            return (new StoredSubscription(name, state).NextIn(partition) ?? new(long.MaxValue),
-                state.Members.Count == 0 ? "has no subscriber" : null);
+            return (now.NextIn(partition) ?? new(long.MaxValue), now.State.Members.Count == 0 ? "has no subscriber" : null);
         }
     }
 }

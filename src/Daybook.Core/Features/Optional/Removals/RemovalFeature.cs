@@ -26,6 +26,7 @@ internal sealed class RemovalFeature : BookFeature, IHasQueries
             parts.Services.Add(new RemovedWarnings(book)), new OutsideCopies(book));
         var worker = parts.Services.Add(new RemovalWorker(host, parts));
         parts.Places.Add(new ReadModelPlace(host, book.Running, new RefoldJob(host, book.Running, parts.Jobs, worker.Wake)));
+        parts.Services.Add<IRebuildComparison>(new RebuildComparison(book));
         parts.Owned.Add(_ => worker.Owned());
         book.Findings.Report("removals", () => worker.Trouble);
     }

@@ -2,12 +2,10 @@ using Daybook.Projections;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Compares the documents of an idle book with a rebuild in memory, for tests of projections that handle removals.</summary>
-internal static class RebuildComparison
+/// <inheritdoc/>
+internal sealed class RebuildComparison(Book book) : IRebuildComparison
 {
-    /// <returns>A sentence for each document that differs.</returns>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no rebuild is possible.</exception>
-    public static async ValueTask<List<string>> RunAsync(Book book, string projection, CancellationToken cancellationToken)
+    public async ValueTask<List<string>> RunAsync(string projection, CancellationToken cancellationToken)
     {
         var open = book.Running.SetOf(projection).Models.Opened();
         var documents = open.Projections.FirstOrDefault(each => each.Writer.Projection.Name == projection)?.ReadModel;

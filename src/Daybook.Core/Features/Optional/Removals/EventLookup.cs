@@ -2,7 +2,7 @@ using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Reads the events that a redaction needs.</summary>
+/// <summary>Reads the events that a removal needs.</summary>
 internal static class EventLookup
 {
     /// <returns>Null if the stream has no such version.</returns>
