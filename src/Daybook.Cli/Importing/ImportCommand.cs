@@ -88,6 +88,10 @@ internal static class ImportCommand
             "copied yet: set the names that they have in the book, then run the same command again.").ConfigureAwait(false);
         if (map.Events.Values.Contains(null))
             await output.WriteLineAsync("Some event classes share an alias. Replace each null under \"events\".").ConfigureAwait(false);
+        if (map.UnwrapCollections is not null)
+            await output.WriteLineAsync(
+                "The events name collections in $type. If Marten's serializer is Newtonsoft.Json, set \"unwrapCollections\" to true.")
+                .ConfigureAwait(false);
         if (map.Types is not null)
             await output.WriteLineAsync(
                 "The events name the classes of some members in $type. Under \"types\", replace each null with the discriminator of " +
@@ -130,8 +134,8 @@ internal static class ImportCommand
         }).ConfigureAwait(false);
         var archived = await store.ArchivedAsync().ConfigureAwait(false);
         await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-            $"Marten has {Plural.Of(import.Events, "event")} in {Plural.Of(import.Streams, "stream")}, of which {archived:N0} are " +
-            $"archived. {copied:N0} events were copied; the book had the others."))
+            $"Marten has {Plural.Of(import.Events, "event")} in {Plural.Of(import.Streams, "stream")}, of which {archived:N0} " +
+            $"{(archived == 1 ? "is" : "are")} archived. {Plural.Of(copied, "event", "was", "were")} copied; the book had the others."))
             .ConfigureAwait(false);
     }
 

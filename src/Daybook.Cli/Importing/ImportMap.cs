@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using Daybook.Files;
 
 namespace Daybook.Cli.Importing;
@@ -39,6 +40,9 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string?> Events, IR
     /// <summary>.NET type names in the bodies of events, and their discriminators in the book; see <see cref="TypeNames"/>.</summary>
     public IReadOnlyDictionary<string, string?>? Types { get; init; }
 
+    /// <summary>Whether Newtonsoft.Json has written the type names of arrays, lists and dictionaries, so that they are removed.</summary>
+    public bool? UnwrapCollections { get; init; }
+
     /// <summary>Whether type names, the wrappers of collections and object references are copied as they are.</summary>
     public bool? KeepTypeNames { get; init; }
 
@@ -47,7 +51,8 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string?> Events, IR
 
     private EventNames EventNames => field ??= new(Events);
 
-    private TypeNames TypeNames => field ??= new(Types ?? new Dictionary<string, string?>(), KeepTypeNames == true);
+    private TypeNames TypeNames =>
+        field ??= new(Types ?? new Dictionary<string, string?>(), KeepTypeNames == true, UnwrapCollections == true);
 
     private MemberNames MemberNames => field ??= new(Members ?? new Dictionary<string, string?>(), OtherMembers);
 
@@ -59,12 +64,14 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string?> Events, IR
         var streams = await store.StreamTypesAsync().ConfigureAwait(false);
         var tenants = await store.TenantsAsync().ConfigureAwait(false);
         var shared = await store.SharedStreamsAsync().ConfigureAwait(false);
+        var types = await store.TypeNamesAsync().ConfigureAwait(false);
         var key = tenants.Count > 0 && shared.Count == 0 ? Scope + Id : Id;
         return new ImportMap(
             EventNames.Propose(await store.EventTypesAsync().ConfigureAwait(false)),
             streams.ToDictionary(s => s.Type, s => $"{CategoryOf(s.Type)}/{key}"))
         {
-            Types = await TypeNames.ProposeAsync(store).ConfigureAwait(false),
+            Types = TypeNames.Propose(types),
+            UnwrapCollections = types.Any(TypeNames.IsPlainCollection) ? false : null,
             Members = await MemberNames.ProposeAsync(store).ConfigureAwait(false),
             Tenants = key == Id ? null : TenantNames.Propose(tenants.Select(each => each.Tenant).Distinct()),
         };
@@ -140,12 +147,17 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string?> Events, IR
     public byte[] BodyOf(MartenEvent e) => MemberNames.Rename(TypeNames.Rewrite(e.Json));
 
     /// <summary>Selects the streams of a book that this file accounts for.</summary>
-    public VanishedStreams Vanished() => new(
-        [
-            .. Streams.Values.Where(name => name is not (null or Omit)).Select(name => name.Split('/')[0]
-                .Replace(Id, "*", StringComparison.Ordinal).Replace(Tenant, "*", StringComparison.Ordinal)).Distinct(),
-        ],
-        KeepStreams ?? []);
+    public VanishedStreams Vanished() =>
+        new([.. Streams.Values.Where(name => name is not (null or Omit)).Distinct().Select(RegexOf)], KeepStreams ?? []);
+
+    /// <summary>Matches every name that <see cref="NameOf(MartenStream)"/> can make of a template.</summary>
+    private static Regex RegexOf(string template)
+    {
+        var pattern = Regex.Escape(template)
+            .Replace(Regex.Escape(Scope), $"({Regex.Escape(StreamId.TenantMark)}[^/]+/)?", StringComparison.Ordinal)
+            .Replace(Regex.Escape(Tenant), ".*", StringComparison.Ordinal).Replace(Regex.Escape(Id), ".*", StringComparison.Ordinal);
+        return new Regex($"^{pattern}$", RegexOptions.NonBacktracking | RegexOptions.Singleline);
+    }
 
     private static string CategoryOf(string type)
     {

@@ -10,14 +10,16 @@ internal static class ImportWarnings
     public static async Task WriteAsync(MartenStore store, TextWriter output)
     {
         if ((await store.SkippedAsync().ConfigureAwait(false)).Count is > 0 and var skipped)
-            await WarnAsync(output, $"{skipped:N0} events are marked as skipped in Marten, and are left out.").ConfigureAwait(false);
+            await WarnAsync(output, $"{Plural.Of(skipped, "event", "is", "are")} marked as skipped in Marten, and left out.")
+                .ConfigureAwait(false);
         if (await store.IncompleteAsync(compacted: true).ConfigureAwait(false) is { Count: > 0 } compacted)
             await WarnAsync(output, $"""
-                {compacted.Count:N0} streams are compacted ({Some(compacted)}). Marten has replaced their earlier events with one snapshot
-                event. Their aggregates need a Create method for it, and projections will not see the earlier events.
+                {Plural.Of(compacted.Count, "stream", "is", "are")} compacted ({Some(compacted)}). Marten has replaced their earlier events
+                with one snapshot event. Their aggregates need a Create method for it, and projections will not see the earlier events.
                 """).ConfigureAwait(false);
         if (await store.IncompleteAsync(compacted: false).ConfigureAwait(false) is { Count: > 0 } incomplete)
-            await WarnAsync(output, $"{incomplete.Count:N0} streams lack versions in Marten ({Some(incomplete)}); events were deleted.")
+            await WarnAsync(output,
+                $"{Plural.Of(incomplete.Count, "stream", "lacks", "lack")} versions in Marten ({Some(incomplete)}); events were deleted.")
                 .ConfigureAwait(false);
         if (await store.HasTagsAsync().ConfigureAwait(false))
             await WarnAsync(output, $"The store uses event tags, which are not copied.").ConfigureAwait(false);

@@ -12,6 +12,9 @@ internal sealed class MartenCheck(bool isByTenant) : IDisposable
     private const string Headline = "stream\tevents in Marten\tevents in the book\tchecksum in Marten\tchecksum in the book";
     private const string Remedy = "All events are copied. To correct this, stop Marten's writers and import into a new book. " +
         "A changed mapping file needs a new book too.";
+    private const string OtherEvents = "The book has events that Marten lacks. Either a stream was deleted and restarted in Marten, or " +
+        "lost events there, or the application has appended to it in the book. An import cannot replace events, even those of a deleted " +
+        "aggregate. For Marten's states, import into a new book.";
 
     private readonly Dictionary<string, long> _greatest = [];
     private long _misplaced;
@@ -48,17 +51,21 @@ internal sealed class MartenCheck(bool isByTenant) : IDisposable
                 .ConfigureAwait(false);
         var (all, different, hasSameEvents) = (0L, 0L, true);
         var gone = 0L;
+        var hasOtherEvents = false;
         string? firstGone = null;
         foreach (var (stream, marten, copy) in lines)
         {
             if (marten.Content.Events == 0 && gone++ == 0)
                 firstGone = stream;
+            hasOtherEvents |= marten.Content.Events > 0 && marten.Content != copy.Content;
             (all, hasSameEvents) = (all + 1, hasSameEvents && marten.Content == copy.Content);
             if (marten != copy && different++ < MostDifferences)
                 await LineWriter.KeepingLayout(output).WriteLineAsync($"differs: {Difference(stream, marten, copy)}").ConfigureAwait(false);
         }
         if (firstGone is not null)
             await output.WriteLineAsync(VanishedStreams.Describe(gone, firstGone)).ConfigureAwait(false);
+        if (hasOtherEvents)
+            await output.WriteLineAsync(OtherEvents).ConfigureAwait(false);
         if (_misplaced > 0)
             await output.WriteLineAsync($"The book has {Plural.Of(_misplaced, "event")} later than in Marten's order.")
                 .ConfigureAwait(false);
@@ -74,7 +81,9 @@ internal sealed class MartenCheck(bool isByTenant) : IDisposable
 
     private static string Difference(string stream, MartenTally marten, MartenTally book) =>
         marten.Content.Events == 0 ? $"{stream}\tis not in Marten"
-        : marten.Content != book.Content ? Line(stream, marten.Content, book.Content)
+        : marten.Content != book.Content
+            ? $"{stream}\thas {Plural.Of(marten.Content.Events, "event")} in Marten and " +
+                $"{Plural.Of(book.Content.Events, "event")} in the book"
         : marten.History != book.History ? $"{stream}\thas other times or numbers, as after an import by a release before 0.5.0"
         : $"{stream}\twas {(marten.IsArchived ? "archived" : "unarchived")} in Marten after its last event was copied";
 

@@ -89,9 +89,10 @@ internal sealed class MartenImport(
         var found = there[stream.Value]?.Content ?? default;
         if (version == found.Events && copied.Tally.Content != found)
             throw new DaybookException(ErrorCode.VersionMismatch,
-                $"the stream '{stream}' of the book has other events. If they have changed in Marten, import into a new book. Otherwise " +
-                "use the mapping file of the first import. To copy as an earlier release did, add \"keepTypeNames\": true, map the event " +
-                $"type \"tombstone\" to \"{ImportMap.Omit}\", and add \"otherMembers\": \"keep\" if the file has no \"members\".");
+                $"the stream '{stream}' of the book has other events. If it was changed, or deleted and restarted, in Marten, import " +
+                "into a new book. Otherwise use the mapping file of the first import. To copy as an earlier release did, add " +
+                $"\"keepTypeNames\": true, map the event type \"tombstone\" to \"{ImportMap.Omit}\", and add \"otherMembers\": \"keep\" " +
+                "if the file has no \"members\".");
         return version > found.Events ? recorded : null;
     }
 

@@ -84,13 +84,14 @@ internal sealed class MartenStore : IAsyncDisposable
     /// <summary>The snake-case names in the bodies of events, the most frequent first.</summary>
     /// <param name="except">Names to leave out.</param>
     /// <param name="most">How many to return.</param>
+    /// <param name="ignored">A regular expression for further names to leave out.</param>
     /// <returns>Each name, and whether it is a member of an event that is all in lower case.</returns>
-    public Task<List<(string Name, bool IsMember)>> SnakeCaseNamesAsync(string[] except, int most) =>
-        RowsAsync(_tables.SelectNames(IsCopied), row => (row.GetString(0), row.GetBoolean(1)), MemberNames.SnakeCase, except, most);
+    public Task<List<(string Name, bool IsMember)>> SnakeCaseNamesAsync(string[] except, int most, string ignored) => RowsAsync(
+        _tables.SelectNames(IsCopied), row => (row.GetString(0), row.GetBoolean(1)), MemberNames.SnakeCase, except, most, ignored);
 
     /// <inheritdoc cref="MartenTables.SelectNamesOfCasing"/>
-    public Task<List<string>> NamesOfCasingAsync(string pattern, string[] except, int most, string[] kept) =>
-        RowsAsync(_tables.SelectNamesOfCasing(IsCopied), row => row.GetString(0), pattern, except, most, kept);
+    public Task<List<string>> NamesOfCasingAsync(string pattern, string[] except, int most, string ignored) =>
+        RowsAsync(_tables.SelectNamesOfCasing(IsCopied), row => row.GetString(0), pattern, except, most, ignored);
 
     /// <inheritdoc cref="MartenTables.SelectTypeNames"/>
     public Task<IReadOnlyList<string>> TypeNamesAsync() => TextsAsync(_tables.SelectTypeNames(IsCopied));

@@ -134,8 +134,8 @@ internal sealed class MartenTables
         """;
 
     /// <summary>
-    /// The names in such events that match <c>$1</c> and are not in <c>$2</c>, the most frequent first and at most <c>$3</c>. The second
-    /// column says whether the name is a member of an event that has no name with a capital.
+    /// The names in such events that match <c>$1</c> but not <c>$4</c> and are not in <c>$2</c>, the most frequent first and at most
+    /// <c>$3</c>. The second column says whether the name is a member of an event that has no name with a capital.
     /// </summary>
     /// <remarks>An event whose own members have capitals was not written in snake case, so its nested names are dictionary keys or were
     /// given explicitly. Those count only if some event of the store has a matching member.</remarks>
@@ -148,25 +148,24 @@ internal sealed class MartenTables
         select name, bool_or(body ? name and not has_capitals)
         from bodies, jsonb_path_query(body, 'strict $.** ? (@.type() == "object")') part, jsonb_object_keys(part) name
         where (not has_capitals or exists (select from bodies other, jsonb_object_keys(other.body) own where own ~ $1))
-            and name ~ $1 and name <> all ($2)
+            and name ~ $1 and name <> all ($2) and name !~ $4
         group by name order by count(*) desc, name limit $3
         """;
 
-    /// <summary>The names in such events that match <c>$1</c> and are not in <c>$2</c>, at most <c>$3</c>. There are none unless an event
-    /// has a matching member of its own that is not in <c>$4</c>.</summary>
+    /// <summary>The names at any depth of such events that match <c>$1</c> but not <c>$4</c> and are not in <c>$2</c>, the most frequent
+    /// first and at most <c>$3</c>.</summary>
     public string SelectNamesOfCasing(string where) =>
         $"""
-        select distinct name from {Events} e, {Objects("0 to last")} part, jsonb_object_keys(part) name
-        where {where} and name ~ $1 and name <> all ($2) and exists (
-            select from {Events} e, {Objects("0")} body, jsonb_object_keys(body) own where {where} and own ~ $1 and own <> all ($4))
-        order by 1 limit $3
+        select name from {Events} e, {Objects("0 to last")} part, jsonb_object_keys(part) name
+        where {where} and name ~ $1 and name <> all ($2) and name !~ $4
+        group by name order by count(*) desc, name limit $3
         """;
 
-    /// <summary>The .NET type names of the objects within such events, except for those that only wrap an array or a value.</summary>
+    /// <summary>The .NET type names of the objects within such events.</summary>
     public string SelectTypeNames(string where) =>
         $"""
         select distinct part ->> '$type' from {Events} e, {Objects("1 to last", """@."$type" like_regex "," """)} part
-        where {where} and not part ?| array['$values', '$value'] order by 1
+        where {where} order by 1
         """;
 
     /// <summary>The aliases of such events in which a serializer has numbered the objects, to refer to them.</summary>

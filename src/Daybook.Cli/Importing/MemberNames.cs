@@ -7,17 +7,21 @@ namespace Daybook.Cli.Importing;
 /// <summary>
 /// Renames the members of event bodies, at any depth. A book ignores the case of names but not their underscores, so it would read
 /// <c>net_amount</c> as a missing <c>NetAmount</c>. The tool has no types and cannot tell members from dictionary keys, so the mapping file
-/// must decide each snake-case name.
+/// must decide each name in snake case or kebab case.
 /// </summary>
-/// <param name="listed">Stored names, and their names in the book. Null decides nothing.</param>
+/// <param name="listed">Stored names, and their names in the book. Null decides nothing. A pattern with <c>*</c> that is mapped to
+/// itself keeps the other names that it matches.</param>
 /// <param name="others">What happens to other snake-case names: <see cref="Keep"/>, <see cref="CamelCase"/>, or null to refuse.</param>
 internal sealed class MemberNames(IReadOnlyDictionary<string, string?> listed, string? others)
 {
     /// <summary>Matches a snake-case name, both in .NET and in PostgreSQL. Characters beyond ASCII count as letters.</summary>
     public const string SnakeCase = @"^_*([a-z]|[^\x01-\x7F])([a-z0-9]|[^\x01-\x7F])*(_+([a-z0-9]|[^\x01-\x7F])+)+$";
 
+    private const string LowerWord = @"([a-z]|[^\x01-\x7F])([a-z0-9_]|[^\x01-\x7F])*";
+    private const string UpperWord = @"([A-Z]|[^\x01-\x7F])([A-Z0-9_]|[^\x01-\x7F])*";
+
     /// <summary>Kebab case and upper snake case. Each word begins with a letter, so GUIDs and dates do not match.</summary>
-    private const string OtherCasings = "^([a-z][a-z0-9]*(-[a-z][a-z0-9]*)+|[A-Z][A-Z0-9]*([-_][A-Z][A-Z0-9]*)+)$";
+    private const string OtherCasings = $"^_*({LowerWord}(-{LowerWord})+|{UpperWord}([-_]{UpperWord})+)$";
 
     private const string Keep = "keep";
     private const string CamelCase = "camelCase";
@@ -28,14 +32,19 @@ internal sealed class MemberNames(IReadOnlyDictionary<string, string?> listed, s
 
     private readonly bool _renames = others == CamelCase || listed.Any(name => name.Value is not null && name.Value != name.Key);
 
+    /// <summary>Matches the names that a pattern keeps. Its text is valid in PostgreSQL too.</summary>
+    private readonly Regex _kept = new(
+        $"^({string.Join('|', listed.Where(name => IsPattern(name.Key) && name.Value == name.Key).Select(name => RegexOf(name.Key)))})$",
+        RegexOptions.NonBacktracking | RegexOptions.Singleline);
+
     /// <summary>The names of a store that need a decision. Those that may be dictionary keys get no name.</summary>
     /// <returns>Null if it has none.</returns>
     public static async Task<Dictionary<string, string?>?> ProposeAsync(MartenStore store)
     {
-        var proposed = (await store.SnakeCaseNamesAsync([], MostProposed).ConfigureAwait(false))
+        var proposed = (await store.SnakeCaseNamesAsync([], MostProposed, "^$").ConfigureAwait(false))
             .OrderBy(each => each.Name, StringComparer.Ordinal)
             .ToDictionary(each => each.Name, each => each.IsMember ? ToCamelCase(each.Name) : null);
-        foreach (var name in await store.NamesOfCasingAsync(OtherCasings, [], MostProposed, []).ConfigureAwait(false))
+        foreach (var name in await store.NamesOfCasingAsync(OtherCasings, [], MostProposed, SnakeCase).ConfigureAwait(false))
             proposed[name] = null;
         return proposed.Count > 0 ? proposed : null;
     }
@@ -51,12 +60,15 @@ internal sealed class MemberNames(IReadOnlyDictionary<string, string?> listed, s
         if (others == Keep)
             yield break;
         string[] decided = [.. listed.Where(name => name.Value is not null).Select(name => name.Key)];
-        string[] kept = [.. decided.Where(name => listed[name] == name)];
-        if (await store.NamesOfCasingAsync(OtherCasings, decided, MostNamed + 1, kept).ConfigureAwait(false) is [var odd, ..] all)
-            yield return $"Marten's events have names in kebab case or upper snake case: {Some(all)}. Daybook would read such members " +
-                $"as zero or null. In the mapping file, give each the name of its property: \"members\": {{ \"{odd}\": \"Name\" }}. Map " +
-                "a dictionary key, or a name that [JsonPropertyName] gives or that an earlier release has copied, to itself.";
-        if (others is not null || await store.SnakeCaseNamesAsync(decided, MostNamed + 1).ConfigureAwait(false) is not [_, ..] open)
+        // A name without ASCII letters can match both patterns, and counts as snake case.
+        var odd = await store.NamesOfCasingAsync(OtherCasings, decided, MostNamed + 1, $"{_kept}|{SnakeCase}").ConfigureAwait(false);
+        if (odd.Count > 0)
+            yield return $"Marten's events have names in kebab case or upper snake case: {Some(odd)}. Daybook would read such members " +
+                $"as zero or null. In the mapping file, give each the name of its property: \"members\": {{ \"{odd[0]}\": \"Name\" }}. " +
+                "Map a dictionary key, or a name that [JsonPropertyName] gives or that an earlier release has copied, to itself. For " +
+                $"many keys, use a pattern such as \"sku-*\": \"sku-*\". If none is a member, add \"otherMembers\": \"{Keep}\".";
+        if (others is not null
+            || await store.SnakeCaseNamesAsync(decided, MostNamed + 1, _kept.ToString()).ConfigureAwait(false) is not [_, ..] open)
             yield break;
         var first = open[0].Name;
         yield return $"Marten's events have names in snake case: {Some(open.ConvertAll(each => each.Name))}. " +
@@ -100,12 +112,17 @@ internal sealed class MemberNames(IReadOnlyDictionary<string, string?> listed, s
     /// <returns>Null if the name stays.</returns>
     private string? NewName(string stored, Dictionary<string, string> taken)
     {
-        var name = listed.GetValueOrDefault(stored) ?? (others == CamelCase && s_snakeCase.IsMatch(stored) ? ToCamelCase(stored) : stored);
+        var name = listed.GetValueOrDefault(stored)
+            ?? (others == CamelCase && s_snakeCase.IsMatch(stored) && !_kept.IsMatch(stored) ? ToCamelCase(stored) : stored);
         if (!taken.TryAdd(name, stored))
             throw Bad($"one object has both '{taken[name]}' and '{stored}', which would both be called '{name}'. Give them different " +
                 "names under \"members\" in the mapping file.");
         return name == stored ? null : name;
     }
+
+    private static bool IsPattern(string name) => name.Contains('*', StringComparison.Ordinal);
+
+    private static string RegexOf(string pattern) => string.Join(".*", pattern.Split('*').Select(Regex.Escape));
 
     private static string Some(List<string> names) =>
         string.Join(", ", names.Take(MostNamed).Select(name => $"'{name}'")) + (names.Count > MostNamed ? ", and others" : "");

@@ -1,25 +1,33 @@
 using System.Buffers;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Daybook.Cli.Importing;
 
 /// <summary>
-/// Handles the .NET type names that Newtonsoft.Json writes as <c>$type</c> wherever a value's class is not the declared one. Collections
-/// lose theirs. A book would read any other such object as the declared class, so the mapping file must decide each name.
+/// Handles the .NET type names that Newtonsoft.Json writes as <c>$type</c> wherever a value's class is not the declared one. A book would
+/// read such a value as the declared class, or fail. But the same text can be data in a <see cref="JsonElement"/>, and a store does not
+/// record its serializer, so nothing changes unless the mapping file says so.
 /// </summary>
 /// <param name="listed">Stored names, each with its discriminator in the book or <see cref="ImportMap.Omit"/>. Null decides
 /// nothing.</param>
 /// <param name="keepsAll">Whether to leave the bodies as they are.</param>
-internal sealed class TypeNames(IReadOnlyDictionary<string, string?> listed, bool keepsAll)
+/// <param name="unwraps">Whether the plain collections that are not listed lose their names.</param>
+internal sealed class TypeNames(IReadOnlyDictionary<string, string?> listed, bool keepsAll, bool unwraps)
 {
     private const string KeepAll = "\"keepTypeNames\": true";
 
-    /// <summary>The type names of a store that need a decision, without one.</summary>
-    /// <returns>Null if it has none.</returns>
-    public static async Task<Dictionary<string, string?>?> ProposeAsync(MartenStore store) =>
-        await ClassesAsync(store).ConfigureAwait(false) is { Count: > 0 } found
-            ? found.ToDictionary(name => name, string? (_) => null)
-            : null;
+    private static readonly Regex s_plainCollection =
+        new(@"^System\.Collections\.Generic\.(List`1|Dictionary`2)\[\[.*,|\[\], [^\[\]]+$", RegexOptions.NonBacktracking);
+
+    /// <summary>The type names that each need a decision, without one.</summary>
+    /// <returns>Null if there are none.</returns>
+    public static Dictionary<string, string?>? Propose(IEnumerable<string> stored) =>
+        stored.Where(name => !IsPlainCollection(name)).ToDictionary(name => name, string? (_) => null) is { Count: > 0 } open ? open : null;
+
+    /// <summary>Whether it is an array, a list or a dictionary. Other collections have an order or rules that only their class
+    /// restores.</summary>
+    public static bool IsPlainCollection(string name) => s_plainCollection.IsMatch(name);
 
     /// <summary>Describes what a book would misread.</summary>
     public async IAsyncEnumerable<string> FindAsync(MartenStore store)
@@ -29,11 +37,18 @@ internal sealed class TypeNames(IReadOnlyDictionary<string, string?> listed, boo
         if (await store.TypesWithReferencesAsync().ConfigureAwait(false) is { Count: > 0 } referring)
             yield return $"The events {ImportWarnings.Some(referring)} have object references ($id and $ref), which Daybook's serializer " +
                 $"would read as empty objects. Use an IEventSerializer that resolves them, and add {KeepAll} to the mapping file.";
-        if ((await ClassesAsync(store).ConfigureAwait(false)).FindAll(name => Listed(name) is null) is [var first, ..] open)
-            yield return $"Marten's events name the classes of their members in $type: {ImportWarnings.Some(open)}. Daybook would read " +
-                "those members as their declared class. In the mapping file, give each the discriminator of its [JsonDerivedType]: " +
-                $"\"types\": {{ \"{first}\": \"name\" }}. Write \"{ImportMap.Omit}\" for a dictionary, or if the declared class is " +
-                $"enough. To resume an import that an earlier release began, add only {KeepAll}.";
+        var open = (await store.TypeNamesAsync().ConfigureAwait(false)).Where(name => DecisionOf(name) is null).ToLookup(IsPlainCollection);
+        if (open[true].ToList() is { Count: > 0 } collections)
+            yield return $"Marten's events name collections in $type: {ImportWarnings.Some(collections)}. If Marten's serializer is " +
+                "Newtonsoft.Json, add \"unwrapCollections\": true to the mapping file, to copy them as plain ones. If a name is data, as " +
+                $"in a JsonElement or JObject, map it to itself under \"types\". {KeepAll} keeps all names, and resumes an import that " +
+                "an earlier release began.";
+        if (open[false].ToList() is [var first, ..] classes)
+            yield return $"Marten's events name the classes of their members in $type: {ImportWarnings.Some(classes)}. Daybook would " +
+                "read those members as their declared class. In the mapping file, give each the discriminator of its [JsonDerivedType]: " +
+                $"\"types\": {{ \"{first}\": \"name\" }}. Write \"{ImportMap.Omit}\" if the declared class is enough; a sorted " +
+                "collection keeps its order only if the member is declared as one. If a name is data, as in a JsonElement or JObject, " +
+                $"map it to itself. To resume an import that an earlier release began, add only {KeepAll}.";
     }
 
     /// <summary>A body with plain collections and the new discriminators. All its other bytes stay as they are.</summary>
@@ -61,12 +76,6 @@ internal sealed class TypeNames(IReadOnlyDictionary<string, string?> listed, boo
         return rewritten.WrittenSpan.ToArray();
     }
 
-    private static async Task<List<string>> ClassesAsync(MartenStore store) =>
-        [.. (await store.TypeNamesAsync().ConfigureAwait(false)).Where(name => !IsKnownCollection(name))];
-
-    private static bool IsKnownCollection(string name) => name.StartsWith("System.Collections.", StringComparison.Ordinal)
-        || name.StartsWith("System.Dynamic.ExpandoObject,", StringComparison.Ordinal);
-
     /// <summary>Replaces an object with its last member's value; nothing if there are further members.</summary>
     private static Edit[] Unwrap(long start, Utf8JsonReader reader)
     {
@@ -85,20 +94,23 @@ internal sealed class TypeNames(IReadOnlyDictionary<string, string?> listed, boo
         if (!reader.Read() || reader.TokenType != JsonTokenType.String)
             return [];
         var stored = reader.GetString()!;
-        var decided = Listed(stored);
+        var decided = DecisionOf(stored);
         var end = reader.BytesConsumed;
-        if (decided is not (null or ImportMap.Omit))
-            return decided == stored ? [] : [new Edit(reader.TokenStartIndex, end, JsonSerializer.SerializeToUtf8Bytes(decided))];
-        var isDropped = decided is not null || IsKnownCollection(stored);
+        if (decided is null || decided == stored)
+            return [];
+        if (decided != ImportMap.Omit)
+            return [new Edit(reader.TokenStartIndex, end, JsonSerializer.SerializeToUtf8Bytes(decided))];
         var isFirst = previous.TokenType == JsonTokenType.StartObject;
         var isLast = reader.Read() && reader.TokenType == JsonTokenType.EndObject;
         if (isFirst && !isLast && (reader.ValueTextEquals("$values"u8) || reader.ValueTextEquals("$value"u8)))
-            return isDropped || stored.Contains(',', StringComparison.Ordinal) ? Unwrap(previous.TokenStartIndex, reader) : [];
-        return !isDropped ? [] : [isFirst ? new Edit(start, reader.TokenStartIndex) : new Edit(previous.BytesConsumed, end)];
+            return Unwrap(previous.TokenStartIndex, reader);
+        return [isFirst ? new Edit(start, reader.TokenStartIndex) : new Edit(previous.BytesConsumed, end)];
     }
 
-    private string? Listed(string stored) =>
-        listed.GetValueOrDefault(stored) is var name && !string.IsNullOrWhiteSpace(name) ? name : null;
+    private string? DecisionOf(string stored) =>
+        listed.GetValueOrDefault(stored) is var name && !string.IsNullOrWhiteSpace(name) ? name
+        : unwraps && IsPlainCollection(stored) ? ImportMap.Omit
+        : null;
 
     private readonly record struct Edit(long Start, long End, byte[]? Text = null);
 }

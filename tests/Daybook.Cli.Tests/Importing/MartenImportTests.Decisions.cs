@@ -62,11 +62,12 @@ public sealed partial class MartenImportTests
         await ImportsAsync("typed");
         await StartParcelAsync(marten, "b", handedOver);
         await EditMapAsync("keepTypeNames", "null");
+        await EditMapAsync("unwrapCollections", "true");
         await EditMapAsync("types", $$"""{ "{{Namespace}}.Courier, Daybook.Cli.Tests": "courier" }""");
 
         await FailsAsync("typed", "as an earlier release did, add \"keepTypeNames\": true");
         await EditMapAsync("keepTypeNames", "true");
-        Assert.Contains(" 1 events were copied", await ImportsAsync("typed"), StringComparison.Ordinal);
+        Assert.Contains(" 1 event was copied", await ImportsAsync("typed"), StringComparison.Ordinal);
 
         DeleteBook();
         await EditMapAsync("keepTypeNames", "false");
@@ -93,10 +94,10 @@ public sealed partial class MartenImportTests
     }
 
     [SkippableTheory(typeof(MissingToolException)), Integration]
-    [InlineData("renamed", "old/{id}", "2 kg", 3)]
-    [InlineData("omitted", "(omit)", "2 kg", 1)]
-    [InlineData("joined", "parcel/{id}", "1 kg | 1 kg | 2 kg", 3)]
-    public async Task Archived_events_of_a_restarted_stream_need_a_decision(string schema, string name, string state, int events)
+    [InlineData("renamed", "old/{id}", "2 kg", "3 events were")]
+    [InlineData("omitted", "(omit)", "2 kg", "1 event was")]
+    [InlineData("joined", "parcel/{id}", "1 kg | 1 kg | 2 kg", "3 events were")]
+    public async Task Archived_events_of_a_restarted_stream_need_a_decision(string schema, string name, string state, string copied)
     {
         await using var marten = await StoreAsync(schema, (s_plain with { PartitionsArchive = true }).ApplyTo);
         await StartParcelAsync(marten, "a", new OldScale.Weighed(1), new OldScale.Weighed(1));
@@ -109,7 +110,7 @@ public sealed partial class MartenImportTests
         await FailsAsync(schema, "\"text_parcel (before restart)\": \"archived-parcel/{id}\"");
         await EditMapAsync("streams", $$"""{ "text_parcel": "parcel/{id}", "text_parcel (before restart)": "{{name}}" }""");
 
-        Assert.Contains($" {events} events were copied", await ImportsAsync(schema), StringComparison.Ordinal);
+        Assert.Contains($" {copied} copied", await ImportsAsync(schema), StringComparison.Ordinal);
         Assert.Equal(state, await ParcelAsync("a"));
     }
 
@@ -150,6 +151,7 @@ public sealed partial class MartenImportTests
         Assert.Equal(1, code);
         Assert.All(["parcel/erased\tis not in Marten", "no longer has 3 streams", "3 of 4 streams differ"],
             text => Assert.Contains(text, output, StringComparison.Ordinal));
+        Assert.Matches("start the application.*delete parcel/erased --book http://HOST:PORT.*stop the application, and import", output);
         Assert.Contains("parcel/other-1\t0\t1\t", await File.ReadAllTextAsync(_folder["report"]), StringComparison.Ordinal);
         await EditMapAsync("keepStreams", """["parcel/kept", "parcel/other-*"]""");
         Assert.Contains("no longer has 1 stream ", (await ImportAsync("vanished")).Output, StringComparison.Ordinal);
@@ -164,6 +166,55 @@ public sealed partial class MartenImportTests
         await EditMapAsync("keepStreams", "null");
         await EditMapAsync("streams", """{ "text_parcel": "(omit)", "": "another-module/{id}" }""");
         await ImportsAsync("vanished");
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), Integration]
+    [InlineData("plain", "parcel/")]
+    [InlineData("scoped", "parcel/{scope}")]
+    public async Task Stores_that_share_a_category_miss_only_their_own_streams(string schema, string prefix)
+    {
+        await using var north = await StoreAsync($"{schema}_north", s_plain.ApplyTo);
+        await using var south = await StoreAsync($"{schema}_south", s_plain.ApplyTo);
+        await StartParcelAsync(north, "a", new OldScale.Weighed(1));
+        await StartParcelAsync(south, "a", new OldScale.Weighed(2));
+        await WriteMapAsync("""{ "weighed": "parcel.weighed.v1" }""");
+        foreach (var store in new[] { "north", "south" })
+        {
+            await ExecuteAsync($"update {schema}_{store}.mt_events set tenant_id = 'acme'");
+            await EditMapAsync("streams", $$"""{ "text_parcel": "{{prefix}}{{store}}-{id}" }""");
+            await ImportsAsync($"{schema}_{store}");
+        }
+        await ExecuteAsync($"delete from {schema}_south.mt_events");
+
+        var (code, output, _) = await ImportAsync($"{schema}_south");
+
+        Assert.Equal(1, code);
+        Assert.Contains("south-a\tis not in Marten", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("north-a", output, StringComparison.Ordinal);
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Integration]
+    public async Task Stream_that_was_deleted_and_restarted_fails_with_cause_and_remedy()
+    {
+        await using var marten = await StoreAsync("reborn", s_plain.ApplyTo);
+        await StartParcelAsync(marten, "a", new OldScale.Weighed(1), new OldScale.Weighed(2));
+        await WriteMapAsync("""{ "weighed": "parcel.weighed.v1" }""");
+        await ImportsAsync("reborn");
+        await marten.Advanced.Clean.DeleteSingleEventStreamAsync("a");
+        await StartParcelAsync(marten, "a", new OldScale.Weighed(3));
+
+        var (code, output, _) = await ImportAsync("reborn");
+        Assert.Equal(1, code);
+        Assert.All(["parcel/a\thas 1 event in Marten and 2 events in the book", "deleted and restarted", "import into a new book"],
+            text => Assert.Contains(text, output, StringComparison.Ordinal));
+        await using var session = marten.LightweightSession();
+        session.Events.Append("a", new OldScale.Weighed(4));
+        await session.SaveChangesAsync();
+        await FailsAsync("reborn", "deleted and restarted, in Marten, import into a new book");
+
+        DeleteBook();
+        await ImportsAsync("reborn");
+        Assert.Equal("3 kg | 4 kg", await ParcelAsync("a"));
     }
 
     private static async Task StartParcelAsync(DocumentStore marten, string key, params object[] events)

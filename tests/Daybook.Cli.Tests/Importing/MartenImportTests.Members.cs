@@ -31,7 +31,7 @@ public sealed partial class MartenImportTests
         await ImportsAsync("snake");
         await LogAsync(marten);
 
-        Assert.Contains(" 1 events were copied", await ImportsAsync("snake"), StringComparison.Ordinal);
+        Assert.Contains(" 1 event was copied", await ImportsAsync("snake"), StringComparison.Ordinal);
         await using var book = await OpenIncidentsAsync();
         var incident = (await book.ReadAsync<SiteIncident>(id)).State!;
         Assert.Equal((s_logged.NetCost, s_logged.Site), (incident.NetCost, incident.Site));
@@ -55,7 +55,7 @@ public sealed partial class MartenImportTests
         await FailsAsync("begun", "of the book has other events");
         await EditMapAsync("otherMembers", "\"keep\"");
 
-        Assert.Contains(" 1 events were copied", await ImportsAsync("begun"), StringComparison.Ordinal);
+        Assert.Contains(" 1 event was copied", await ImportsAsync("begun"), StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException)), Integration]

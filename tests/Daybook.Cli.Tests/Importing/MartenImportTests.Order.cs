@@ -54,7 +54,7 @@ public sealed partial class MartenImportTests
         session.Events.Append(id, new IncidentNoted("d"));
         await session.SaveChangesAsync();
 
-        Assert.Contains(" 1 events were copied", await ImportsAsync("overtaken"), StringComparison.Ordinal);
+        Assert.Contains(" 1 event was copied", await ImportsAsync("overtaken"), StringComparison.Ordinal);
 
         await using var book = await OpenIncidentsAsync();
         Assert.Equal(["a", "b", "c", "d"], (await book.ReadAsync<SiteIncident>(id)).State!.Notes);

@@ -88,6 +88,7 @@ public sealed partial class MartenImportTests
                 ? "old/{scope}{id}" : "parcel/{scope}{id}");
         Fill(map["members"], key => key.StartsWith("key", StringComparison.Ordinal) ? key : string.Concat(key.Split('_', '-')));
         Fill(map["types"], key => key.Contains(nameof(Courier), StringComparison.Ordinal) ? "courier" : "(omit)");
+        map["unwrapCollections"] = map.ContainsKey("unwrapCollections");
         map["keepTypeNames"] = bug == ImportBug.KeepsTypeNames;
         map["keepStreams"] = bug == ImportBug.KeepsDeleted ? new JsonArray("*") : null;
         await File.WriteAllTextAsync(_folder["map"], map.ToJsonString());

@@ -59,7 +59,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         var (code, output, error) = await ImportAsync("rich", "--report", _folder["report"]);
 
         Assert.True(code == 0, output + error);
-        Assert.Contains("15 events in 5 streams, of which 1 are archived. 15 events were copied", output, StringComparison.Ordinal);
+        Assert.Contains("15 events in 5 streams, of which 1 is archived. 15 events were copied", output, StringComparison.Ordinal);
         Assert.Equal(6, File.ReadAllLines(_folder["report"]).Length);
         await using var book = await OpenAsync();
         await using var query = marten.QuerySession();
@@ -109,7 +109,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         Assert.Equal(2, mixed.Code);
         Assert.Contains("name the streams of tenants 'category/{scope}{id}'", mixed.Error, StringComparison.Ordinal);
         Assert.True(first.Code == 0 && second.Code == 0, first.Error + second.Output + second.Error);
-        Assert.Contains(" 1 events were copied", second.Output, StringComparison.Ordinal);
+        Assert.Contains(" 1 event was copied", second.Output, StringComparison.Ordinal);
         await using var book = await OpenAsync();
         Assert.Equal((1m, 6m),
             ((await book.ReadAsync<Wallet>("north-purse")).State!.Balance, (await book.ReadAsync<Wallet>("south-purse")).State!.Balance));
@@ -172,7 +172,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         var second = await InProcessTool.ToolAsync(words);
 
         Assert.True(first.Code == 0 && second.Code == 0, first.Output + second.Output);
-        Assert.Contains(" 1 events were copied", second.Output, StringComparison.Ordinal);
+        Assert.Contains(" 1 event was copied", second.Output, StringComparison.Ordinal);
         await using var book = await new DaybookBuilder().UsePostgres(database).AddTestHandlers().Configure(o => o.Partitions = 2)
             .OpenAsync();
         Assert.Equal(6, (await book.ReadAsync<Wallet>(wallet)).State!.Balance);
@@ -221,7 +221,7 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         var (code, output, error) = await ImportAsync("skips");
 
         Assert.True(code == 0, output + error);
-        Assert.Equal(["Warning: 1 events are marked as skipped in Marten, and are left out."], WarningsIn(output));
+        Assert.Equal(["Warning: 1 event is marked as skipped in Marten, and left out."], WarningsIn(output));
         await using (var book = await OpenAsync())
             Assert.Equal(new Wallet($"amy {s_day:O}", 15, "SaleDE02"), (await book.ReadAsync<Wallet>(wallet)).State);
         await marten.Storage.Database.MarkEventsAsSkipped([3]);
@@ -246,8 +246,8 @@ public sealed partial class MartenImportTests(SharedPostgres postgres) : IClassF
         Assert.True(import.Code == 0, import.Output + import.Error);
         Assert.Equal(WarningsIn(mapping.Output), WarningsIn(import.Output));
         Assert.Collection(WarningsIn(import.Output),
-            line => Assert.Contains($"1 streams are compacted ('{wallets[0]}')", line, StringComparison.Ordinal),
-            line => Assert.Contains($"1 streams lack versions in Marten ('{wallets[1]}')", line, StringComparison.Ordinal),
+            line => Assert.Contains($"1 stream is compacted ('{wallets[0]}')", line, StringComparison.Ordinal),
+            line => Assert.Contains($"1 stream lacks versions in Marten ('{wallets[1]}')", line, StringComparison.Ordinal),
             line => Assert.Contains("tags, which are not copied", line, StringComparison.Ordinal));
     }
 

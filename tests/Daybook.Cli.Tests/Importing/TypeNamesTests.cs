@@ -5,13 +5,16 @@ namespace Daybook.Cli.Tests.Importing;
 
 public sealed class TypeNamesTests
 {
-    private static readonly TypeNames s_names = new(
-        new Dictionary<string, string?> { ["Bank, Shop"] = "bank", ["Tags, Shop"] = "(omit)", ["Lines, Shop"] = "lines" }, keepsAll: false);
+    private static readonly Dictionary<string, string?> s_listed = new()
+    {
+        ["Bank, Shop"] = "bank", ["Tags, Shop"] = "(omit)", ["Lines, Shop"] = "lines", ["Data[], Vendor"] = "Data[], Vendor",
+    };
 
     [Theory]
     [InlineData("{'$type': 'X[], Shop', '$values': [{'$type': 'Y[], Shop', '$values': []}, 1.10]}", "[[], 1.10]")]
     [InlineData("{'$type': 'System.Byte[], System.Private.CoreLib', '$value': 'AQ=='}", "'AQ=='")]
-    [InlineData("{'$type': 'System.Collections.Hashtable, mscorlib'}", "{}")]
+    [InlineData("{'$type': 'System.Collections.Generic.Dictionary`2[[K, Shop],[V, Shop]], mscorlib'}", "{}")]
+    [InlineData("{'$type': 'System.Collections.Generic.List`1[[X, Shop]], mscorlib', '$values': [1]}", "[1]")]
     [InlineData("{'$type': 'Tags, Shop', 'longer': 1}", "{'longer': 1}")]
     [InlineData("{'a': {'b': []}, '$type': 'Tags, Shop', 'longer': 1}", "{'a': {'b': []}, 'longer': 1}")]
     [InlineData("{'a': {'$type': 'X[], Shop', '$values': [1]}, '$type': 'Tags, Shop'}", "{'a': [1]}")]
@@ -22,6 +25,9 @@ public sealed class TypeNamesTests
 
     [Theory]
     [InlineData("{'$type': 'bank', '$values': [1]}")]
+    [InlineData("{'$type': 'Data[], Vendor', '$values': [1]}")]
+    [InlineData("{'$type': 'System.Collections.Generic.Stack`1[[X[], Shop]], System.Collections', '$values': [[1]]}")]
+    [InlineData("{'$type': 'System.Collections.Generic.SortedList`2[[K, Shop],[V, Shop]], System.Collections', 'longer': 1}")]
     [InlineData("{'$type': 3}")]
     [InlineData("{'$type': {'$type': null}}")]
     [InlineData("{'$type': 'X[], Shop', '$values': [1], 'and more': 2}")]
@@ -30,5 +36,6 @@ public sealed class TypeNamesTests
 
     private static string BodyWith(string member) => $"{{'m': {member}, '$type': 'Tags, Shop'}}".Replace('\'', '"');
 
-    private static string Rewritten(string body) => Encoding.UTF8.GetString(s_names.Rewrite(Encoding.UTF8.GetBytes(body)));
+    private static string Rewritten(string body) =>
+        Encoding.UTF8.GetString(new TypeNames(s_listed, keepsAll: false, unwraps: true).Rewrite(Encoding.UTF8.GetBytes(body)));
 }
