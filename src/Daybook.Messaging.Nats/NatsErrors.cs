@@ -1,3 +1,4 @@
+using System.Text;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
 
@@ -94,7 +95,10 @@ internal static class NatsErrors
         || (refused.Error.ErrCode == StoreFailed && refused.Message.Contains("maximum", StringComparison.Ordinal));
 
     private static MessageRefusedException TooLarge(OutgoingMessage message, Exception error) => new(message,
-        $"The message has {message.Content.Body.Length:N0} bytes excluding headers, more than the server (max_payload) or the stream " +
-        "(max_msg_size) allows: " +
-        error.Message, error);
+        $"The message has {message.Content.Body.Length:N0} bytes of body and about {HeaderBytes(message):N0} bytes of headers. Together " +
+        $"they are more than the server (max_payload) or the stream (max_msg_size) allows: {error.Message}", error);
+
+    /// <summary>Each header is a line with a colon and a space. The client adds a few of its own.</summary>
+    private static int HeaderBytes(OutgoingMessage message) =>
+        message.Headers.Sum(header => Encoding.UTF8.GetByteCount($"{header.Key}: {header.Value}\r\n"));
 }

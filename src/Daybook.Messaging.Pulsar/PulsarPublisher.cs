@@ -29,6 +29,8 @@ internal sealed class PulsarPublisher(
 
     public required IReadOnlyList<LogGap> Gaps { get; init; }
 
+    public OutgoingMessage? Confirmed { get; private set; }
+
     /// <summary>Makes the next claim use a new producer name.</summary>
     public required Action Rename { get; init; }
 
@@ -67,6 +69,9 @@ internal sealed class PulsarPublisher(
         message.Content.Body.Length + Encoding.UTF8.GetByteCount(message.Content.Key ?? "")
         + message.Headers.Sum(header => header.Key.Length + Encoding.UTF8.GetByteCount(header.Value) + HeaderFraming);
 
+    /// <summary>Leaves room for the events of one record. No id is 0, which the client would replace.</summary>
+    private static ulong FirstIdOf(JournalOffset offset) => Math.Max(1, (ulong)offset.Value << OffsetShift);
+
     /// <summary>Pulsar acknowledges a message that it drops as a duplicate with the entry id -1.</summary>
     private static bool IsDropped(MessageId receipt) => receipt.EntryId == MessageId.Earliest.EntryId;
 
@@ -98,8 +103,16 @@ internal sealed class PulsarPublisher(
         var sent = new Task<MessageId>[window.Length];
         for (var i = 0; i < window.Length; i++)
             sent[i] = SendAsync(window[i], Next(window[i]), new WindowPlace(before.LedgerId, before.EntryId, i + 1), cancellationToken);
-        var receipts = await WaitAsync(sent, cancellationToken).ConfigureAwait(false);
-        return Array.Exists(receipts, IsDropped) ? throw Dropped() : receipts[^1];
+        try
+        {
+            var receipts = await WaitAsync(sent, cancellationToken).ConfigureAwait(false);
+            return Array.Exists(receipts, IsDropped) ? throw Dropped() : receipts[^1];
+        }
+        finally
+        {
+            for (var i = 0; i < sent.Length && sent[i].IsCompletedSuccessfully && !IsDropped(await sent[i].ConfigureAwait(false)); i++)
+                Confirmed = window[i];
+        }
     }
 
     /// <summary>The client cannot ask whether deduplication is on, so the first message is sent twice. If Pulsar stores the first copy, it
@@ -108,13 +121,22 @@ internal sealed class PulsarPublisher(
     private async Task<MessageId> SendFirstAsync(OutgoingMessage message, CancellationToken cancellationToken)
     {
         var sequence = Next(message);
+        var disconnected = sender.State.OnStateChangeFrom(ProducerState.Connected, cancellationToken).AsTask();
         var first = await SendCopyAsync().ConfigureAwait(false);
         if (IsDropped(first))
         {
-            if (await ReadLastAsync(cancellationToken).ConfigureAwait(false) == Last)
-                Rename();
+            if (await ReadLastAsync(cancellationToken).ConfigureAwait(false) != Last)
+                throw Dropped();
+            // An unchanged last message proves that this one is new. An empty topic does not, and the client resends when it reconnects.
+            if (Last is null && (!message.IsFirstAttempt || disconnected.IsCompleted))
+                throw new MessageRefusedException(message,
+                    $"Pulsar dropped the message as a duplicate, and topic '{_topic}' has no messages left to show whether it was " +
+                    "stored. If consumers have the event, skip it. Otherwise keep the outlet's name and give it a new topic. A " +
+                    "retention policy prevents this.");
+            Rename();
             throw Dropped();
         }
+        Confirmed = message;
         var copy = await SendCopyAsync().ConfigureAwait(false);
         if (!IsDropped(copy) && (copy.LedgerId, copy.EntryId) != (first.LedgerId, first.EntryId))
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -156,8 +178,8 @@ internal sealed class PulsarPublisher(
         return sender.Send(metadata, message.Content.Body, cancellationToken).AsTask();
     }
 
-    /// <summary>Follows the journal's offset, with room for the events of one record. Pulsar drops a message whose id does not
-    /// rise.</summary>
+    /// <summary>Follows the event's place in the journal, so that it gets the same id again when the topic is empty. Pulsar drops a message
+    /// whose id does not rise.</summary>
     private ulong Next(OutgoingMessage message) =>
-        _sequence = Math.Max(_sequence + 1, (ulong)message.Recorded.Position.Offset.Value << OffsetShift);
+        _sequence = Math.Max(_sequence + 1, FirstIdOf(message.Recorded.Position.Offset) + (ulong)message.Rank);
 }

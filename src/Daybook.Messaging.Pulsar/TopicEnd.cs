@@ -30,6 +30,8 @@ internal static class TopicEnd
         var gaps = new List<LogGap>();
         await using var reader = ReaderAt(client, topic, window.Ledger, window.Entry, end.MessageId.Partition);
         IMessage before = await reader.Receive(cancellationToken).ConfigureAwait(false);
+        if (IndexOf(before) > 0 && !WindowPlace.Of(before).IsGapless(before.MessageId)) // the window's start was deleted
+            gaps.Add(new LogGap(Before: null, Describe(before, topic)));
         while (PositionOf(before).CompareTo(PositionOf(end)) < 0)
         {
             noteProgress();

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Daybook.Core.Model;
 using Daybook.Diagnostics;
 using Daybook.Projections;
 
@@ -12,6 +14,7 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
     : Outlet(select)
 {
     private readonly ConcurrentDictionary<PartitionId, Claim> _claims = new();
+    private readonly ConcurrentDictionary<PartitionId, LogMemory> _memories = new();
     private readonly string _name = outlet.Name[ProjectionId.ReactionPrefix.Length..];
 
     protected override async ValueTask ReleaseAsync(PartitionId partition, Epoch epoch)
@@ -39,14 +42,18 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
             throw;
         }
         var watch = publisher is IReadablePublisher readable ? new TailWatch(readable, Jobs) : null;
+        if (_memories.GetValueOrDefault(partition) is not { } memory || memory.Epoch != feed.Epoch)
+            _memories[partition] = memory = new LogMemory(feed);
+        memory.NoteClaim(publisher);
         var claim = new Claim(producer, publisher, feed, watch)
         {
-            Last = publisher.Last,
-            End = publisher.Last is { } last ? new LogEnd(last.Offset, last.Id) : null,
+            Memory = memory,
+            Last = memory.Last,
+            End = memory.Last is { } last ? new LogEnd(last.Offset, last.Id) : null,
         };
         _claims[partition] = claim;
         watch?.Start(_name, partition, () => claim.End);
-        return claim.End?.Pair;
+        return publisher.Last is null ? null : claim.End?.Pair;
     }
 
     protected override async ValueTask<(JournalOffset Offset, Guid Id)?> PublishAsync(
@@ -62,6 +69,7 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         if (messages.Count == 0)
             return claim.End?.Pair;
         claim.IsSpent = true;
+        claim.Memory.NoteAttempt(messages);
         try
         {
             await SpanOf(_name, batch.Partition, messages.Select(message => message.Recorded), cancellationToken)
@@ -71,10 +79,19 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         {
             throw new PoisonEventException(outlet.Name, refused.Refused.Recorded, refused);
         }
+        finally
+        {
+            if (claim.Publisher is IPipeliningPublisher { Confirmed: { } confirmed })
+                claim.Memory.Last = LastMessage.Of(confirmed);
+        }
         claim.IsSpent = false;
+        claim.Memory.Last = LastMessage.Of(messages[^1]);
         claim.End = new LogEnd(messages[^1].Recorded.Position.Offset, messages[^1].Id);
         return claim.End.Pair;
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_context")]
+    private static extern ref ProjectionRunnerContext? ContextOf(Outlet outlet);
 
     /// <summary>How many events at the start of a batch are not after the last message at the broker.</summary>
     private async ValueTask<int> CountPublishedAsync(Claim claim, ProjectionBatch batch, CancellationToken cancellationToken)
@@ -82,32 +99,44 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         if (claim.Last is not { } last || last.Offset < batch.First)
             return 0;
         if (last.Offset < batch.Next)
-            return IndexAfter(last, batch.Events.Select(each => each.Recorded));
+            return IndexAfter(claim, last, batch.Events.Select(each => each.Recorded));
         // After a restore, other events may have these offsets. None counts as published before the message is found in the journal.
         if (!claim.IsVerified)
-            _ = IndexAfter(last, (await claim.Feed.ReadAsync(last.Offset, maxRecords: 1, cancellationToken).ConfigureAwait(false)).Events);
+        {
+            var read = await claim.Feed.ReadAsync(last.Offset, maxRecords: 1, cancellationToken).ConfigureAwait(false);
+            _ = IndexAfter(claim, last, read.Events);
+        }
         claim.IsVerified = true;
         return batch.Events.Count;
     }
 
     /// <summary>Where to continue among events that include the record of the last message.</summary>
-    private int IndexAfter(LastMessage last, IEnumerable<RecordedEvent> events)
+    private int IndexAfter(Claim claim, LastMessage last, IEnumerable<RecordedEvent> events)
     {
         var upToRecord = events.TakeWhile(each => each.Position.Offset <= last.Offset).ToList();
-        return upToRecord.FindIndex(last.IsOf) is >= 0 and var at ? at + 1
-            : HasDeletedTenants && upToRecord.TrueForAll(each => each.Position.Offset != last.Offset) ? upToRecord.Count
-            : throw last.Diverged(_name);
+        if (upToRecord.FindIndex(last.IsOf) is >= 0 and var at)
+            return at + 1;
+        if (IsOfDeletedTenant(last) && upToRecord.TrueForAll(each => each.Position.Offset != last.Offset))
+            return upToRecord.Count;
+        claim.Memory.Last = null; // so that a retry succeeds once the log is empty
+        throw last.Diverged(_name);
     }
+
+    /// <summary>Whether the event of a message was removed with its tenant. The engine's own events are in no tenant's stream.</summary>
+    private bool IsOfDeletedTenant(LastMessage last) => HasDeletedTenants && last.Stream is { } stream
+        && ContextOf(this)?.Decoder is CodecDecoder { Models.Tenants: var tenants }
+        && (tenants.Hides(stream) || (tenants.IsDeleted(last.Tenant) && EngineEvents.IsPartitionStream(new StreamId(stream))));
 
     /// <summary>Parks at an event that the broker has refused while it stored later ones.</summary>
     private void RequireNoGap(Claim claim, ProjectionBatch batch)
     {
-        foreach (var missing in (claim.Publisher as IPipeliningPublisher)?.Gaps.SelectMany(gap => gap.Within(batch.Events)) ?? [])
+        foreach (var gap in claim.Memory.Gaps)
         {
-            if (MessageOf(claim.Producer, missing, transactionEvents: null) is { } message)
-                throw new PoisonEventException(outlet.Name, missing.Recorded, new MessageRefusedException(message,
-                    "The broker refused this message but stored later ones, so it can no longer be published in order. The broker's " +
-                    "log has the reason. Give consumers the event in another way, then skip it."));
+            foreach (var missing in gap.Within(batch.Events))
+            {
+                if (MessageOf(claim.Producer, missing, transactionEvents: null) is { } message)
+                    throw new PoisonEventException(outlet.Name, missing.Recorded, new MessageRefusedException(message, gap.Explanation));
+            }
         }
     }
 
@@ -148,6 +177,8 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         public IPublisher Publisher => publisher;
 
         public IEventFeed Feed => feed;
+
+        public required LogMemory Memory { get; init; }
 
         /// <summary>The last message that was there before.</summary>
         public LastMessage? Last { get; init; }

@@ -16,6 +16,12 @@ namespace Daybook.Messaging;
 /// <param name="Offset">The published event's position in the event log of its Daybook partition. It is not the broker's offset.</param>
 public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId Partition, Epoch Epoch, JournalOffset Offset)
 {
+    /// <summary>The stream of its event; null if the message was not read from headers.</summary>
+    internal string? Stream { get; init; }
+
+    /// <summary>The tenant in its event's metadata.</summary>
+    internal string? Tenant { get; init; }
+
     /// <summary>
     /// Parses a broker message's headers to find out which event it carries. Throws if Daybook did not publish the message.
     /// </summary>
@@ -32,10 +38,18 @@ public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId 
             && long.TryParse(header(MessageHeaders.Epoch), CultureInfo.InvariantCulture, out var epoch)
             && long.TryParse(header(MessageHeaders.Offset), CultureInfo.InvariantCulture, out var offset)
             ? new LastMessage(id, book, outlet, new PartitionId(partition), new Epoch(epoch), new JournalOffset(offset))
+            {
+                Stream = header(MessageHeaders.Stream),
+                Tenant = header(MessageHeaders.Tenant),
+            }
             : throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The last message in {place} was not published by an outlet. An outlet must be the only writer there. Give it a " +
                 "dedicated topic or subject.");
     }
+
+    /// <summary>Describes a message that the broker has stored.</summary>
+    internal static LastMessage Of(OutgoingMessage message) =>
+        Read("the outlet", name => message.Headers.FirstOrDefault(header => header.Key == name).Value);
 
     /// <summary>Checks that a producer may continue after this message.</summary>
     /// <param name="producer">The producer.</param>
@@ -60,8 +74,9 @@ public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId 
     /// <summary>The journal has another event, or none, where this one was, or it has not reached this epoch.</summary>
     internal DaybookException Diverged(string outlet) => new(ErrorCode.Corrupted,
         $"Outlet '{outlet}' has published offset {Offset} of partition {Partition} in epoch {Epoch}, and that is not in the journal: the " +
-        "journal was restored from a backup, or lost its end. Consumers keep what was already published. To continue, give the outlet " +
-        "a new name and a new topic or subject.");
+        "journal was restored from a backup, or lost its end. To continue, keep the outlet's name and give it a new topic or subject. " +
+        "A new name would skip the events since the restore. Consumers keep what was already published, and can then see other events " +
+        "with the same stream and version.");
 
     /// <summary>Whether this is the message of an event.</summary>
     internal bool IsOf(RecordedEvent recorded) => recorded.Position.Offset == Offset && IdempotencyId.Of(Outlet, recorded).Value == Id;

@@ -26,4 +26,11 @@ public sealed record Message(string Key, ReadOnlyMemory<byte> Body)
 /// <param name="Content">The message's key and body.</param>
 /// <param name="Headers">All headers to publish: Daybook's own, then the custom ones. Values have no control characters.</param>
 /// <param name="Recorded">The stored event that the message was created from.</param>
-public sealed record OutgoingMessage(Guid Id, Message Content, IReadOnlyList<KeyValuePair<string, string>> Headers, RecordedEvent Recorded);
+public sealed record OutgoingMessage(Guid Id, Message Content, IReadOnlyList<KeyValuePair<string, string>> Headers, RecordedEvent Recorded)
+{
+    /// <summary>Whether it is certain that this message was never sent before. Set only on the first message of a call.</summary>
+    internal bool IsFirstAttempt { get; init; }
+
+    /// <summary>Rises with the events of one record.</summary>
+    internal int Rank => Recorded.Rank.Value;
+}

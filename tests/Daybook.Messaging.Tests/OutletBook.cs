@@ -25,6 +25,8 @@ internal sealed class OutletBook(IBroker broker, Func<ProjectedEvent, Message?>?
     private readonly List<(Position Position, int Number)> _written = [];
     private Book? _book;
 
+    internal Book Book => _book!;
+
     internal IProjections Projections => _book!.Projections;
 
     internal ProjectionStatus StatusOf(Position position) =>

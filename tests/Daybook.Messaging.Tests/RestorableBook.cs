@@ -10,18 +10,29 @@ internal sealed class RestorableBook(IBroker broker) : IAsyncDisposable
     private readonly TemporaryFolder _folder = new();
     private Dictionary<string, byte[]> _snapshot = [];
 
+    /// <summary>Where the outlet publishes when the book is next opened.</summary>
+    internal IBroker Broker { get; set; } = broker;
+
     internal static ProjectionStatus StatusOf(Book book) => book.Projections.Status.Single(s => s.Projection.Name == OutletBook.Reaction);
 
-    internal static async Task<Position> NoteAsync(Book book, int number)
+    internal static async Task<Position> NoteAsync(IDaybook book, int number)
     {
         EventData[] events = [new("noted.v1", Encoding.UTF8.GetBytes($$"""{"number":{{number}}}"""))];
         var outcome = await book.Streams.AppendAsync(new StreamId("note/a"), ExpectedVersion.Any, events, new CommandId(Guid.NewGuid()));
         return Assert.IsType<Outcome.Accepted>(outcome).Position;
     }
 
+    /// <summary>Waits until the outlet has halted or caught up.</summary>
+    internal static async Task<ProjectionStatus> RestAsync(Book book)
+    {
+        await Wait.UntilAsync(() => StatusOf(book) is { State: ProjectionState.Parked or ProjectionState.Stopped }
+            or { State: ProjectionState.Running, Lag: 0 }, "the outlet came to rest");
+        return StatusOf(book);
+    }
+
     internal ValueTask<Book> OpenAsync() => new DaybookBuilder().UseEmbedded(_folder.Path).Configure(o => o.Partitions = 1)
         .ConfigureProjections(o => o with { BatchRecords = 2, MaxRetryDelay = o.FirstRetryDelay })
-        .AddEvent<Noted>().AddOutlet(OutletBook.Outlet, broker).OpenAsync();
+        .AddEvent<Noted>().AddOutlet(OutletBook.Outlet, Broker).OpenAsync();
 
     /// <summary>Opens the book, publishes a record for each number, and closes it.</summary>
     internal async Task RunAsync(params int[] numbers)

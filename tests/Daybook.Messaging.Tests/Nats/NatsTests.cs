@@ -144,8 +144,10 @@ public sealed class NatsTests(SharedNats shared) : BrokerTests, IClassFixture<Sh
         var book = Guid.NewGuid();
         await using var publisher = await (await BrokerAsync("edge")).ClaimAsync(Outgoing.Producer(book, epoch: 1));
 
-        await Assert.ThrowsAsync<MessageRefusedException>(
+        var refused = await Assert.ThrowsAsync<MessageRefusedException>(
             () => publisher.PublishAsync([Outgoing.Message(book, epoch: 1, offset: 0, new byte[1024 * 1024 - 10])]).AsTask());
+
+        Assert.Matches(@"566 bytes of body and about \d{3} bytes of headers\. Together they are more than", refused.Message);
     }
 
     [SkippableFact(typeof(MissingToolException))]

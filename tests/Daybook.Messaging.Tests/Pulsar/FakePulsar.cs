@@ -64,12 +64,13 @@ public sealed class FakePulsar : IAsyncDisposable
     }
 
     /// <summary>Without retention, a service deletes the messages that all subscriptions have consumed.</summary>
-    internal void DeleteConsumed()
+    /// <param name="count">How many of each topic's first messages were consumed.</param>
+    internal void DeleteConsumed(int count = int.MaxValue)
     {
         lock (_lock)
         {
             foreach (var topic in _topics.Values)
-                topic.DeleteConsumed();
+                topic.DeleteConsumed(count);
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class FakeTopic(FakePulsar service, int partition)
     internal bool Knows(FakeConnection connection, ulong producer) => _known.Contains((connection, producer));
 
     /// <summary>MessageDeduplication.java: the highest sequence id of each producer name outlives the messages.</summary>
-    internal void DeleteConsumed() => _deleted = _messages.Count;
+    internal void DeleteConsumed(int count) => _deleted = Math.Min(count, _messages.Count);
 
     /// <summary>AbstractTopic.java: a producer that fences takes the topic; one that comes back must still have it.</summary>
     internal BaseCommand Claim(FakeConnection from, CommandProducer producer)
