@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
-using Daybook.Core.Model;
 using Daybook.Diagnostics;
 using Daybook.Projections;
 
@@ -90,9 +88,6 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         return claim.End.Pair;
     }
 
-    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_context")]
-    private static extern ref ProjectionRunnerContext? ContextOf(Outlet outlet);
-
     /// <summary>How many events at the start of a batch are not after the last message at the broker.</summary>
     private async ValueTask<int> CountPublishedAsync(Claim claim, ProjectionBatch batch, CancellationToken cancellationToken)
     {
@@ -116,16 +111,12 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         var upToRecord = events.TakeWhile(each => each.Position.Offset <= last.Offset).ToList();
         if (upToRecord.FindIndex(last.IsOf) is >= 0 and var at)
             return at + 1;
-        if (IsOfDeletedTenant(last) && upToRecord.TrueForAll(each => each.Position.Offset != last.Offset))
+        var isDeleted = last.Stream is { } stream && IsOfDeletedTenant(stream, last.Tenant);
+        if (isDeleted && upToRecord.TrueForAll(each => each.Position.Offset != last.Offset))
             return upToRecord.Count;
         claim.Memory.Last = null; // so that a retry succeeds once the log is empty
         throw last.Diverged(_name);
     }
-
-    /// <summary>Whether the event of a message was removed with its tenant. The engine's own events are in no tenant's stream.</summary>
-    private bool IsOfDeletedTenant(LastMessage last) => HasDeletedTenants && last.Stream is { } stream
-        && ContextOf(this)?.Decoder is CodecDecoder { Models.Tenants: var tenants }
-        && (tenants.Hides(stream) || (tenants.IsDeleted(last.Tenant) && EngineEvents.IsPartitionStream(new StreamId(stream))));
 
     /// <summary>Parks at an event that the broker has refused while it stored later ones.</summary>
     private void RequireNoGap(Claim claim, ProjectionBatch batch)

@@ -43,7 +43,7 @@ public sealed class DeployTests
     {
         await watched.OpenAsync(Handlers);
         for (var i = 0; i < 100; i++)
-            await watched.Book.PersonalData.ForgetAsync(StreamId.For("member", $"m{i}"));
+            await watched.Book.PersonalData.ForgetAsync(StreamId.For("member", $"m{i}"), new RemovalOptions { Force = true });
         await watched.AgeAsync(Handlers);
 
         await watched.OpenAsync(Handlers);

@@ -71,7 +71,7 @@ public sealed class RunnerJobTests
     {
         var model = new MemoryProjectionWriter<Tally>(new CountingProjection());
         var writer = new FaultyWriter(model);
-        await using var host = HostOf(writer, new BrokenRedactor());
+        await using var host = HostOf(writer, new BrokenDecoder());
         await host.AttachAsync(_feed);
         await host.WaitForAsync(Runs.Tally, _feed.Append("s", new Added(1, "a")), Runs.Limit);
         writer.AfterApply.Enqueue(new IOException());
@@ -79,13 +79,23 @@ public sealed class RunnerJobTests
         var waiting = host.WaitForAsync(Runs.Tally, _feed.Append("s", new Added(1, "a")), Runs.Limit);
         await host.Context.Jobs.SettledAsync(Runs.Limit);
 
-        Assert.Equal(BrokenRedactor.Message, Assert.Single(host.Context.Jobs.Status()).Reason);
+        Assert.Equal(BrokenDecoder.Message, Assert.Single(host.Context.Jobs.Status()).Reason);
         _time.Advance(s_overMinute);
         await waiting;
         Assert.Equal(2, (await model.GetAsync("a"))!.Sum);
     }
 
     private ProjectionHost HostOf(IProjectionWriter writer, IEventDecoder decoder) => new([writer], decoder, null, _time, new Random(1));
+
+    /// <summary>Throws while a runner records another failure.</summary>
+    private sealed class BrokenDecoder : IEventDecoder
+    {
+        public const string Message = "The decoder is broken.";
+
+        int IEventDecoder.Erasures => throw new InvalidOperationException(Message);
+
+        public object? Decode(RecordedEvent recorded) => MemoryEventFeed.Decoder.Decode(recorded);
+    }
 
     [Projection("blocking")]
     private sealed class Blocking(ManualResetEventSlim release) : IDocumentProjection<Tally>

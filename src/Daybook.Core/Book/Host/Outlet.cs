@@ -25,9 +25,6 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
     /// <summary>The id of the book; known before the first partition is claimed.</summary>
     protected Guid BookId { get; private set; }
 
-    /// <summary>Whether a published event may be missing from its batch because its tenant was deleted.</summary>
-    protected bool HasDeletedTenants => _context?.Decoder.HasDeletedTenants == true;
-
     /// <summary>The book's supervisor; known before the first partition is claimed.</summary>
     protected JobSupervisor Jobs => _context!.Jobs;
 
@@ -73,6 +70,9 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
     protected bool MayPublish(ProjectedEvent projected, ProjectionId outlet) =>
         _published.MayGet(projected.Recorded) && !EngineEvents.IsEarlyErasure(projected.Recorded, _mergedPartitions)
         && _published.Admit(projected, outlet.Name, _context!.Logger) is not null;
+
+    /// <inheritdoc cref="IEventDecoder.IsOfDeletedTenant"/>
+    protected bool IsOfDeletedTenant(string stream, string? tenant) => _context!.Decoder.IsOfDeletedTenant(stream, tenant);
 
     /// <summary>Whether a later owner has taken over the feed's journal. Outside a book, that is assumed.</summary>
     protected async ValueTask<bool> HasSuccessorAsync(IEventFeed feed, CancellationToken cancellationToken) =>

@@ -38,7 +38,9 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
 
     int IEventDecoder.Erasures => models.Erasures;
 
-    bool IEventDecoder.HasDeletedTenants => models.Tenants.IsAnyDeleted;
+    /// <summary>The engine's own events are in no tenant's stream.</summary>
+    bool IEventDecoder.IsOfDeletedTenant(string stream, string? tenant) =>
+        models.Tenants.Hides(stream) || (models.Tenants.IsDeleted(tenant) && EngineEvents.IsPartitionStream(new StreamId(stream)));
 
     bool IEventDecoder.Applies(TenantDeleted notice) => models.Tenants.IsDeleted(notice.Tenant);
 

@@ -35,8 +35,8 @@ public interface IEventDecoder
     /// <inheritdoc cref="CurrentModel.Erasures"/>
     internal int Erasures => 0;
 
-    /// <summary>Whether a tenant was deleted, so that a record may lack the events that it once had.</summary>
-    internal bool HasDeletedTenants => false;
+    /// <summary>Whether the events with this stream and tenant were removed from their records when a tenant was deleted.</summary>
+    internal bool IsOfDeletedTenant(string stream, string? tenant) => false;
 
     /// <summary>False for a notice that was imported from another book. This book may have a living tenant of that name.</summary>
     internal bool Applies(TenantDeleted notice) => true;
