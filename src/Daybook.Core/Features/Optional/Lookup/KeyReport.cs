@@ -16,10 +16,13 @@ internal sealed record KeyReport(IReadOnlyList<Guid> Commands)
         if (key.Length == 0)
             throw new DaybookException(ErrorCode.InvalidArgument, "The key is empty. Enter the Idempotency-Key of the request.");
         var (tenant, found) = (arguments.NonEmpty("tenant"), new List<Guid>());
-        foreach (var id in CandidatesOf(key, arguments.NonEmpty("user"), tenant).Distinct())
+        List<CommandId> candidates = [.. CandidatesOf(key, arguments.NonEmpty("user"), tenant).Distinct()];
+        foreach (var id in candidates)
         {
             var outcome = await OutcomeReport.FindAsync(book, id, cancellationToken).ConfigureAwait(false);
-            if (outcome.Outcome != "unknown" && (tenant is null || outcome.Time is null || outcome.Tenant == tenant))
+            // An id that was derived from the tenant is that tenant's, even if the gateway records none.
+            var isOfTenant = tenant is null || id != candidates[0] || outcome.Time is null || outcome.Tenant == tenant;
+            if (outcome.Outcome != "unknown" && isOfTenant)
                 found.Add(id.Value);
         }
         return new KeyReport(found);
