@@ -14,6 +14,9 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
     /// <summary>Whether the client gave the id itself, so that it may be another user's.</summary>
     public bool IsGuid { get; private init; }
 
+    /// <summary>The tenant that is part of the id; null if there is none.</summary>
+    public string? Tenant { get; private init; }
+
     /// <summary>The ids under which the command may be recorded.</summary>
     public CommandId[] Ids => Former is { } former ? [Id, former] : [Id];
 
@@ -35,7 +38,7 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
         var isScoped = ServedBook.OptionsOf(request.HttpContext) is { SeparatesTenants: true }; // the book separates the ids then
         return isScoped || string.IsNullOrEmpty(tenant) ? new(CommandId.From(sender, key), null) : new(
             CommandId.From(string.Create(CultureInfo.InvariantCulture, $"tenant/{tenant.Length}/{tenant}/{sender}"), key),
-            CommandId.From(sender, key));
+            CommandId.From(sender, key)) { Tenant = tenant };
     }
 
     /// <summary>The id. Until the calling async method returns, the book looks up the former id of commands sent with it.</summary>
