@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Tenants;
 using Daybook.Reactions;
 using Daybook.Servers;
@@ -101,7 +102,8 @@ public sealed class DeletedCopyTests
     /// <summary>Books hold these bytes, so a failure is never fixed here.</summary>
     [Fact]
     public void Sources_of_a_result_keep_their_form() =>
-        Assert.Equal("f1a56eef329246a3a23bec783329f54e", ResultSources.TextOf([new StreamId("member/ann"), new StreamId("a/1")]));
+        Assert.Equal("f1a56eef329246a3a23bec783329f54e",
+            ResultSources.TextOf([new Target(new("member/ann"), null!, false), new Target(new("a/1"), null!, false)]));
 
     private static async Task<object?> ResultAsync(ClubBook club, object command, CommandId id) =>
         Assert.IsType<Outcome.Accepted>(await club.Book.SendAsync(command, id)).Result;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
 
@@ -17,8 +18,16 @@ internal static class ResultSources
 
     public static string TextOf(ReadOnlySpan<byte> stream) => HashOf(stream).ToString("x16", CultureInfo.InvariantCulture);
 
-    public static string TextOf(IEnumerable<StreamId> streams) =>
-        string.Concat(streams.Select(stream => TextOf(Encoding.UTF8.GetBytes(stream.Value))));
+    /// <summary>It runs for each such command, so it allocates only its result.</summary>
+    public static string TextOf(ReadOnlySpan<Target> targets) => string.Create(Digits * targets.Length, targets, static (text, all) =>
+    {
+        Span<byte> name = stackalloc byte[Encoding.UTF8.GetMaxByteCount(StreamId.MaxLength)];
+        for (var i = 0; i < all.Length; i++)
+        {
+            var hash = HashOf(name[..Encoding.UTF8.GetBytes(all[i].Stream.Value, name)]);
+            _ = hash.TryFormat(text[(Digits * i)..], out _, "x16", CultureInfo.InvariantCulture);
+        }
+    });
 
     /// <summary>Whether the value of the header has one of some hashes.</summary>
     public static bool HasAny(ReadOnlySpan<byte> header, HashSet<ulong> hashes)

@@ -212,7 +212,7 @@ internal sealed class Recorder(PartitionContext context)
     {
         var header = request.Header(time, result);
         if (result is not null && groups < (request.All?.Length ?? 1))
-            header = header with { Sources = ResultSources.TextOf((request.All ?? [request.First]).Select(target => target.Stream)) };
+            header = header with { Sources = request.All is { } all ? ResultSources.TextOf(all) : ResultSources.TextOf([request.First]) };
         return ReceiptOf(request) is { } receipt ? header with { Receipt = request.SealedReceipt ?? receipt.Text } : header;
     }
 
