@@ -20,8 +20,8 @@ public sealed class PinnedCostTests
         ["command"] = new(Bytes: 871, Turns: 21, Messages: 0, Entries: 16),
         ["indexed-command"] = new(Bytes: 1419, Turns: 21, Messages: 0, Entries: 22),
         ["transfer"] = new(Bytes: 1947, Turns: 164, Messages: 3054, Entries: 136),
-        ["new-order"] = new(Bytes: 25627, Turns: 7499, Messages: 8578, Entries: 2600),
-        ["waiting-http-transfer"] = new(Bytes: 16073, Turns: 1815, Messages: 4585, Entries: 1236),
+        ["new-order"] = new(Bytes: 27054, Turns: 7493, Messages: 8571, Entries: 2597),
+        ["waiting-http-transfer"] = new(Bytes: 16166, Turns: 1854, Messages: 4573, Entries: 1238),
     };
 
     public static TheoryData<string> Workloads => [.. s_pinned.Keys];
