@@ -65,9 +65,13 @@ internal sealed class PulsarPublisher(
         await client.DisposeAsync().ConfigureAwait(false);
     }
 
-    private static int SizeOf(OutgoingMessage message) =>
-        message.Content.Body.Length + Encoding.UTF8.GetByteCount(message.Content.Key ?? "")
-        + message.Headers.Sum(header => header.Key.Length + Encoding.UTF8.GetByteCount(header.Value) + HeaderFraming);
+    private static int SizeOf(OutgoingMessage message)
+    {
+        var size = message.Content.Body.Length + Encoding.UTF8.GetByteCount(message.Content.Key ?? "");
+        for (var i = 0; i < message.Headers.Count; i++)
+            size += message.Headers[i].Key.Length + Encoding.UTF8.GetByteCount(message.Headers[i].Value) + HeaderFraming;
+        return size;
+    }
 
     /// <summary>Leaves room for the events of one record. No id is 0, which the client would replace.</summary>
     private static ulong FirstIdOf(JournalOffset offset) => Math.Max(1, (ulong)offset.Value << OffsetShift);

@@ -106,6 +106,7 @@ public sealed class FakePulsar : IAsyncDisposable
             while (true)
             {
                 var connection = new FakeConnection(await listener.AcceptTcpClientAsync());
+                connection.Client.NoDelay = true; // BrokerService.java
                 lock (_lock)
                     _connections.Add(connection);
                 _ = ServeAsync(connection);
