@@ -1,3 +1,4 @@
+using System.Text;
 using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
@@ -141,6 +142,40 @@ public sealed class ForgottenCopyTests
         Assert.Empty((await new LeakSearch(Secret).InLedgersAsync(shop.Ledgers)).Places);
         await book.PersonalData.ForgetAsync(new StreamId("customer/bob"));
         Assert.Empty(await book.Admin.FindUnprotectedEventsAsync());
+    }
+
+    [Fact]
+    public async Task Search_for_plain_values_records_where_it_has_found_any()
+    {
+        var shop = new Shop();
+        await using (var unmarked = await shop.OpenUnmarkedAsync())
+            await unmarked.Send(new RegisterOpenly("bob", Secret));
+        PartitionId partition;
+        await using (var first = await shop.OpenAsync())
+        {
+            partition = first.Client.Partitions.Map.Of(new StreamId("customer/bob"));
+            for (var i = 0; i < 1100; i++)
+                await first.Send(new Discount("bob", 1));
+            await first.Send(new Register("ann", "Ann", "Bonn"));
+            await first.PersonalData.ForgetAsync(Shop.Ann);
+        }
+        var record = await shop.Coordinator.ReadAsync($"checks/exposed/{partition}");
+        Assert.Matches("""^{"format":1,"marks":"[0-9a-f]{16}","next":11\d\d,"spans":\[{"first":0,"next":\d{1,3}}]}$""",
+            Encoding.UTF8.GetString(record!.Value.Span));
+        await using var book = await shop.OpenAsync();
+
+        await book.PersonalData.ForgetAsync(new StreamId("customer/bob"));
+
+        Assert.Empty((await new LeakSearch(Secret).InLedgersAsync(shop.Ledgers)).Places);
+    }
+
+    [Fact]
+    public void Search_reads_the_recorded_spans_and_the_new_records()
+    {
+        var known = new ExposedSpans(1, "", 900, [new(0, 10), new(500, 510)]);
+
+        Assert.Equal([new(5, 10), new(500, 510), new(900, 950)], known.Within(5, 950));
+        Assert.Equal([new(5, 800)], known.Within(5, 800));
     }
 
     [Fact]

@@ -93,6 +93,88 @@ public sealed class UnhandledWorkTests
         Assert.Equal(1, _desk.Done);
     });
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void Late_event_of_a_parked_reaction_keeps_the_deletion_unfinished(bool forces) => _desk.Run(async club =>
+    {
+        await club.AcceptAsync(club.Book, s_ann);
+        var client = new DeletionClient(club.Book.Client, default);
+        var plan = client.Plan(s_annOnly, user: null, force: false);
+        await club.PassAsync(1);
+        _desk.Work = _ => throw new InvalidOperationException("A bug.");
+        await club.AcceptAsync(club.Book, new Reward("ann", 1));
+
+        await client.PlaceAsync(plan, default);
+        await club.PassAsync(30);
+
+        var stuck = Assert.Single(await club.Book.Client.Removals.ListAsync(default));
+        Assert.Contains("Reaction 'clerk' is parked", stuck.Error, StringComparison.Ordinal);
+        _desk.Work = _ => Task.CompletedTask;
+        if (!forces)
+            club.Book.Projections.Retry("reaction:clerk", club.Book.Client.Partitions.Map.Of(s_annOnly[0]));
+        await club.Book.Admin.DeleteAggregatesAsync(s_annOnly, new RemovalOptions { Force = forces });
+        Assert.Equal(forces ? 0 : 1, _desk.Done);
+    });
+
+    [Fact]
+    public void Late_event_does_not_hold_the_deletion_that_its_own_reaction_waits_for() => _desk.Run(async club =>
+    {
+        _desk.Work = async context =>
+        {
+            var client = new DeletionClient(club.Book.Client, default);
+            var plan = client.Plan(s_annOnly, user: null, force: false);
+            await club.PassAsync(1);
+            await context.Book.SendAsync(new Reward("ann", 2), club.NewId());
+            await client.PlaceAsync(plan, default);
+            await club.Book.Client.Removals.WaitAsync(plan.ToOrder().Id, default);
+        };
+        await club.AcceptAsync(club.Book, s_ann, new Reward("ann", 1));
+
+        await club.PassAsync(25);
+
+        Assert.Equal([-1], await ClubBook.PointsAsync("ann", club.Book));
+        Assert.Empty(await club.Book.Client.Removals.ListAsync(default));
+    });
+
+    [Fact]
+    public void Busy_tenant_has_all_accepted_commands_handled_before_it_is_deleted()
+    {
+        var desk = new Desk();
+        desk.Run(async club =>
+        {
+            desk.Work = _ => club.PassAsync(TimeSpan.FromMilliseconds(100));
+            await club.AcceptAsync(club.North, s_ann, new Reward("ann", 1));
+            var accepted = 1;
+
+            var deleting = club.Book.Admin.DeleteTenantAsync("north").AsTask();
+            await Assert.ThrowsAsync<DaybookException>(async () =>
+            {
+                for (; ; accepted++)
+                {
+                    await club.AcceptAsync(club.North, new Reward("ann", 1));
+                    await club.PassAsync(TimeSpan.FromMilliseconds(30));
+                }
+            });
+            await deleting;
+
+            Assert.InRange(accepted, 2, int.MaxValue);
+            Assert.Equal(accepted, desk.Done);
+        });
+    }
+
+    [Fact]
+    public void Tenant_is_active_again_if_its_last_event_refuses_the_deletion() => _desk.Run(async club =>
+    {
+        _desk.Work = _ => _desk.Done == 0 ? club.PassAsync(2) : throw new InvalidOperationException("A bug.");
+        await club.AcceptAsync(club.North, s_ann, new Reward("ann", 1));
+        var deleting = club.Book.Admin.DeleteTenantAsync("north").AsTask();
+        await club.PassAsync(1);
+        await club.AcceptAsync(club.North, new Reward("ann", 1));
+
+        await ClubBook.FailsAsync(ErrorCode.InvalidArgument, deleting);
+
+        await club.AcceptAsync(club.North, new Reward("ann", 1));
+    });
+
     [Fact]
     public void Subscription_without_a_subscriber_refuses_a_deletion_and_its_own_loop_does_not() => _desk.Run(async club =>
     {

@@ -18,7 +18,7 @@ public sealed class LeakSearch(params IEnumerable<string> values)
     [
         "book", "journals", "chains", "shapes", "subscriptions", "subscription-progress", "reactions", "attempts", "dead-letters",
         "offloaded", "incomplete", "removals", "removal-progress", "checks", "checks/retention", "checks/timers",
-        "features", "feature-caches",
+        "checks/exposed", "features", "feature-caches",
     ];
 
     private readonly byte[][] _forms = [.. values.Select(Encoding.UTF8.GetBytes).SelectMany(FormsOf)];

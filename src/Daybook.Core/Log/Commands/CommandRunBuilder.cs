@@ -23,6 +23,9 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
     /// <summary>See <see cref="CommandRun.HasOutcomes"/>.</summary>
     public bool HasOutcomes { get; init; }
 
+    /// <summary>Whether those outcomes get their <see cref="ResultSources"/>.</summary>
+    public bool KeepsSources { get; init; }
+
     /// <summary>Gets its random ids.</summary>
     public CommonFilterWriter? Common { get; init; }
 
@@ -112,7 +115,7 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
     {
         var start = Items.Values.Length;
         if (HasOutcomes)
-            KeptOutcome.Write(Items.Values, record, entry.Features);
+            KeptOutcome.Write(Items.Values, record, entry.Features, KeepsSources);
         return start;
     }
 

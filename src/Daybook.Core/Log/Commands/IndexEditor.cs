@@ -65,6 +65,7 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
         using var builder = new CommandRunBuilder(index.Key, Later(run.From, journal.Manifest.Start), horizon, run.Newest)
         {
             HasOutcomes = withOutcomes,
+            KeepsSources = ResultSources.AreAllowedIn(journal.Manifest),
         };
         var written = Stamp(
             await BuildAsync(index, builder, end < run.End ? end : run.End, cancellationToken).ConfigureAwait(false), run.Uptime);

@@ -8,10 +8,10 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal static class KeptOutcome
 {
-    public static void Write(RecordEncoder encoder, in RecordCursor cursor, EntryFeatures features)
+    public static void Write(RecordEncoder encoder, in RecordCursor cursor, EntryFeatures features, bool withSources)
     {
         var record = cursor.Read();
-        using var header = record.IsAccepted && record.Groups.Left > 0 ? WithSources(record) : null;
+        using var header = withSources && record.IsAccepted && record.Groups.Left > 0 ? WithSources(record) : null;
         encoder.WriteByte(EntryFormat.Least(features | (header?.Features ?? default)).Number);
         encoder.WriteByte((byte)cursor.Kind);
         if (record.Step == TransactionStep.Decided)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Daybook.Coordination;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
@@ -13,6 +14,9 @@ internal static class ResultSources
     public const string Header = "daybook.sources";
 
     private const int Digits = 16;
+
+    /// <summary>Daybook 0.6.0 would show the header to the application.</summary>
+    public static bool AreAllowedIn(JournalManifest manifest) => manifest.Level >= BookLevels.V07;
 
     public static ulong HashOf(ReadOnlySpan<byte> stream) => HeadKeys.Hash(stream, seed: 0);
 

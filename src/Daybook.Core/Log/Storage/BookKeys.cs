@@ -81,6 +81,7 @@ internal static class BookKeys
     public const string FormerRoots = "former-roots";
     public const string RetentionChecks = "checks/retention";
     public const string TimerChecks = "checks/timers";
+    public const string ExposureChecks = "checks/exposed";
 
     /// <summary>The certificate with which replicas authenticate each other. No copy may carry it, and no listing may show it.</summary>
     public const string ReplicaSecret = "replicas/secret";

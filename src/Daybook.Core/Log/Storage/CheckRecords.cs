@@ -30,6 +30,9 @@ internal sealed class CheckRecords(string key)
     /// <summary>How far a partition was searched for timers that nothing sends.</summary>
     public static CheckRecords Timers(PartitionId partition) => new($"{BookKeys.TimerChecks}/{partition}");
 
+    /// <summary>Where a partition has personal data that erasing a key leaves readable.</summary>
+    public static CheckRecords Exposed(PartitionId partition) => new($"{BookKeys.ExposureChecks}/{partition}");
+
     public ValueTask<CoordinationRecord?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
         coordinator.ReadAsync(key, cancellationToken);
 

@@ -43,6 +43,9 @@ internal sealed class PartitionContext
     /// <summary>The deleted aggregates of all partitions.</summary>
     public Tombstones Tombstones { get; init; } = new();
 
+    /// <summary>Whether the journal's level allows <see cref="ResultSources"/>.</summary>
+    public Func<bool> RecordsSources { get; init; } = static () => true;
+
     /// <summary>Null if the book sends no timers.</summary>
     public IPendingTimers? Timers { get; init; }
 

@@ -211,7 +211,7 @@ internal sealed class Recorder(PartitionContext context)
     private CommandHeader HeaderOf(WriteRequest request, long time, object? result, int groups)
     {
         var header = request.Header(time, result);
-        if (result is not null && groups < (request.All?.Length ?? 1))
+        if (result is not null && groups < (request.All?.Length ?? 1) && context.RecordsSources())
             header = header with { Sources = request.All is { } all ? ResultSources.TextOf(all) : ResultSources.TextOf([request.First]) };
         return ReceiptOf(request) is { } receipt ? header with { Receipt = request.SealedReceipt ?? receipt.Text } : header;
     }

@@ -67,6 +67,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         {
             Naming = services.Models.Naming ?? BookNaming.Exact, Gate = services.Gate, Timers = services.Features.Find<IPendingTimers>(),
             Tombstones = services.Tombstones,
+            RecordsSources = () => ResultSources.AreAllowedIn(journal.Manifest),
         });
         _recoveryPoints = new RecoveryPointWriter(
             journal, services.Limits, Post, Stop, services.Jobs, services.Logging.CreateLogger(LogCategories.Partitions), Ended)

@@ -4,13 +4,12 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Scheduling;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
 
 /// <summary>Removes deleted aggregates from one partition. It closes them itself, so that an order needs nothing else to continue in a
 /// copy of the book. Partitions without any of them may still have their rejections, claims and shared events.</summary>
-internal sealed partial class AggregateRemoval(RemovalOrder order, DeletionPlan plan, RemovalContext context) : Removal
+internal sealed class AggregateRemoval(RemovalOrder order, DeletionPlan plan, RemovalContext context) : Removal
 {
     private const int MostLooks = 15;
     private const int RecordsAtOnce = 64;
@@ -74,15 +73,16 @@ internal sealed partial class AggregateRemoval(RemovalOrder order, DeletionPlan 
     }
 
     /// <summary>The caller has waited for the events before the order. A command may have added one before the streams were closed.
-    /// </summary>
+    /// Below level 0.7.0, an order can neither name its caller nor be forced, so it must not wait for ever.</summary>
     private async ValueTask WaitForLateEventsAsync(CancellationToken cancellationToken)
     {
         var late = new UnhandledEvents(Host.Running, context.Owner, order.Force,
             recorded => recorded.Metadata.Time > plan.At && Content.Has(recorded.Stream.Value) && Deletes(recorded));
         foreach (var consumer in await Backlog.ListAsync(Host.Running, context.Partition, cancellationToken).ConfigureAwait(false))
         {
-            if (await late.WaitAsync(consumer, cancellationToken).ConfigureAwait(false) is { } why)
-                LogDropped(Host.Services.Logging.CreateLogger(LogCategories.Partitions), order.Id, why);
+            if (await late.WaitAsync(consumer, cancellationToken).ConfigureAwait(false) is { } why && !order.Force
+                && plan.Callers?.Contains(consumer.Name) != true && await Host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false))
+                throw new DaybookException(ErrorCode.Unavailable, $"{why} Fix that, or repeat the deletion with Force.");
         }
     }
 
@@ -109,7 +109,4 @@ internal sealed partial class AggregateRemoval(RemovalOrder order, DeletionPlan 
             await Task.WhenAll(some.Select(each => context.RecordAsync(each.Event, $"{prefix}/{each.Name}", cancellationToken).AsTask()))
                 .ConfigureAwait(false);
     }
-
-    [LoggerMessage(1372, LogLevel.Warning, "The aggregate deletion {Id} drops events that were recorded after it was requested. {Reason}")]
-    private static partial void LogDropped(ILogger logger, string id, string reason);
 }

@@ -30,7 +30,12 @@ internal sealed class DeletionClient(BookClient client, TenantScope scope)
         string[] names = [.. streams.Select(Stored).Distinct().Order(StringComparer.Ordinal)];
         if (names.Length == 0)
             throw Bad("No aggregate was named. Name the stream of each one, such as 'order/17'.");
-        var plan = new DeletionPlan(names, user, client.Time.GetUtcNow()) { Force = force };
+        string[] callers = [.. RemovalCaller.Of(client).Select(each => each.Consumer).Distinct()];
+        var plan = new DeletionPlan(names, user, client.Time.GetUtcNow())
+        {
+            Force = force,
+            Callers = callers.Length > 0 && client.IsFinalized ? callers : null,
+        };
         return plan.ToOrder().Fits() ? plan
             : throw Bad($"The names of these {names.Length} aggregates do not fit into one order of 64 KiB. Delete them in several calls.");
     }

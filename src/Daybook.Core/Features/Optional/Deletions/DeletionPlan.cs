@@ -16,6 +16,10 @@ internal sealed record DeletionPlan(string[] Streams, string? User, DateTimeOffs
     [JsonIgnore]
     public bool Force { get; init; }
 
+    /// <summary>The consumers that may be waiting for the order, by <see cref="Backlog.Name"/>. Written from level 0.7.0 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Callers { get; init; }
+
     public static DeletionPlan Parse(string content) => JsonSerializer.Deserialize(content, DeletionPlanJson.Default.DeletionPlan)!;
 
     /// <summary>Orders for the same aggregates have the same id, so a repeated call joins the first.</summary>

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Scheduling;
@@ -24,8 +23,13 @@ internal sealed class ForgettingClient(Book book, SubjectErasure erasure) : IFor
             findings.Blocks($"The book has no data about this subject of the category '{subject.Category}'. Check the id and the tenant.");
         findings.Require(force);
         findings.Add(await Removals.CheckAsync(order, [], cancellationToken).ConfigureAwait(false));
-        var isDurable = book.Level.Value >= BookLevels.V07
-            || (await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false)).Level >= BookLevels.V07;
+        // These come first, so that an erased key and its notices never pass for success after a crash.
+        foreach (var request in redactions)
+        {
+            var report = await book.Client.Redactions.RunAsync(request, cancellationToken).ConfigureAwait(false);
+            findings.Unreached.AddRange(report.Remains.Concat(report.Doubtful.Select(each => $"This may have a plain value too: {each}")));
+        }
+        var isDurable = await book.Removals.Host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
         if (isDurable)
             await Removals.PlaceAsync(order, cancellationToken).ConfigureAwait(false);
         var forgotten = await erasure.RunAsync(subject, cancellationToken).ConfigureAwait(false);
@@ -34,11 +38,6 @@ internal sealed class ForgettingClient(Book book, SubjectErasure erasure) : IFor
         else
             await RunHereAsync(order with { Token = book.Scheduler.NewId() }, findings, cancellationToken).ConfigureAwait(false);
         await Removals.CheckAgainAsync(order, findings, cancellationToken).ConfigureAwait(false);
-        foreach (var request in redactions)
-        {
-            var report = await book.Client.Redactions.RunAsync(request, cancellationToken).ConfigureAwait(false);
-            findings.Unreached.AddRange(report.Remains.Concat(report.Doubtful.Select(each => $"This may have a plain value too: {each}")));
-        }
         return forgotten with { Unreachable = findings.Unreachable() };
     }
 
@@ -47,10 +46,11 @@ internal sealed class ForgettingClient(Book book, SubjectErasure erasure) : IFor
     {
         var worker = book.Removals;
         PartitionOwner[] owners = [.. book.Engine.Router.Owners];
+        var removal = worker.Create(order, default);
         foreach (var owner in owners)
         {
             foreach (var place in worker.Places)
-                await place.EditAsync(owner, worker.Create(order, owner.Id), cancellationToken).ConfigureAwait(false);
+                await place.EditAsync(owner, removal, cancellationToken).ConfigureAwait(false);
         }
         for (var looks = 1; !await FollowAsync().ConfigureAwait(false); looks++)
             await book.Scheduler.DelayAsync(s_pauses.After(looks), worker.Host.Time, cancellationToken).ConfigureAwait(false);
@@ -65,11 +65,7 @@ internal sealed class ForgettingClient(Book book, SubjectErasure erasure) : IFor
         {
             var isDone = true;
             foreach (var owner in owners)
-            {
-                var scope = worker.Create(order, owner.Id).Scope;
-                foreach (var place in worker.Places)
-                    isDone &= await place.FollowAsync(owner, order, scope, findings, cancellationToken).ConfigureAwait(false);
-            }
+                isDone &= await worker.FollowAsync(owner, order, removal.Scope, findings, cancellationToken).ConfigureAwait(false);
             return isDone;
         }
     }

@@ -1,20 +1,18 @@
+using System.Security.Cryptography;
+using System.Text;
 using Daybook.Core.Model;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;
 
 /// <summary>
 /// Finds a subject's personal data that erasing its key leaves readable, because it was stored before its marks took effect. The first
-/// search of a process reads the whole book. Later ones skip the start of each journal, as far as it has no such data about anybody.
+/// search reads the whole book. Later ones read the <see cref="ExposedSpans"/>, and what was recorded since.
 /// </summary>
 internal sealed class UnerasedEvents(Book book)
 {
     private const string Reason = "Its data subject was forgotten";
     private const int RecordsAtOnce = 512;
-
-    private readonly AsyncLock _turn = new(book.Scheduler);
-    private readonly Dictionary<PartitionId, JournalOffset> _clean = [];
-    private BookModel? _searchedWith;
+    private const int PartitionsAtOnce = 8;
 
     /// <summary>Plans the redactions of plain values, and reports what none can remove.</summary>
     public async ValueTask<List<RedactionRequest>> PlanAsync(
@@ -60,40 +58,69 @@ internal sealed class UnerasedEvents(Book book)
     private async ValueTask<List<(RecordedEvent Event, string[] Members)>> FindAsync(string subject, CancellationToken cancellationToken)
     {
         var found = new List<(RecordedEvent, string[])>();
-        var model = book.Model;
-        if (model.Codec.Personal.Types.Count == 0)
+        var codec = book.Model.Codec;
+        if (codec.Personal.Types.Count == 0)
             return found;
-        using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (_searchedWith != model)
-            _clean.Clear();
-        _searchedWith = model;
-        foreach (var partition in book.Client.Partitions.Map.All)
-            await SearchAsync(partition, HasNone, cancellationToken).ConfigureAwait(false);
+        var marks = MarksOf(codec.Personal.Types);
+        foreach (var some in book.Client.Partitions.Map.All.Chunk(PartitionsAtOnce))
+        {
+            var searches = some.Select(partition => SearchAsync(partition, codec, marks, subject, cancellationToken));
+            found.AddRange((await Task.WhenAll(searches).ConfigureAwait(false)).SelectMany(each => each));
+        }
+        return found;
+    }
+
+    /// <summary>A hash of all that decides whether an event exposes anybody's data.</summary>
+    private static string MarksOf(IEnumerable<PersonalType> types)
+    {
+        var marks =
+            from type in types
+            from member in type.Members
+            select string.Join(' ', type.Name, type.HasIndirectSubject, string.Join(',', type.SubjectCategories), member.Name,
+                member.Subject, member.FollowsOthers, member.IsOmitted, Convert.ToHexString(member.Erased));
+        var text = string.Join('\n', marks.Order(StringComparer.Ordinal));
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
+    }
+
+    private async Task<List<(RecordedEvent, string[])>> SearchAsync(
+        PartitionId partition, EventCodec codec, string marks, string subject, CancellationToken cancellationToken)
+    {
+        var found = new List<(RecordedEvent, string[])>();
+        var partitions = book.Client.Partitions;
+        var coordinator = await book.Checked.CoordinatorAsync(cancellationToken).ConfigureAwait(false);
+        var known = await ExposedSpans.ReadAsync(coordinator, partition, marks, cancellationToken).ConfigureAwait(false);
+        var range = await partitions.RecordedRangeAsync(partition, cancellationToken).ConfigureAwait(false);
+        var searched = ExposedSpans.None(marks) with { Next = range.End.Value };
+        var clean = 0L;
+        foreach (var span in known.Within(range.Start.Value, range.End.Value))
+        {
+            for (var next = span.First; next < span.Next;)
+            {
+                var most = (int)Math.Min(RecordsAtOnce, span.Next - next);
+                var batch = await partitions.ReadFeedAsync(partition, new(next), most, cancellationToken).ConfigureAwait(false);
+                var read = new RecordSpan(next, Math.Min(batch.Next.Value, span.Next));
+                var exposes = false;
+                foreach (var recorded in batch.Events.TakeWhile(each => each.Position.Offset.Value < span.Next))
+                    exposes |= Exposes(recorded);
+                if (exposes)
+                    searched.Add(read);
+                else
+                    clean += read.Next - read.First;
+                next = read.Next;
+            }
+        }
+        if (clean >= RecordsAtOnce && await book.Removals.Host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false))
+            await searched.WriteAsync(coordinator, partition, cancellationToken).ConfigureAwait(false);
         return found;
 
-        bool HasNone(RecordedEvent recorded)
+        bool Exposes(RecordedEvent recorded)
         {
-            var exposed = ExposedValues.In(model.Codec, recorded);
+            var exposed = ExposedValues.In(codec, recorded);
             if (exposed.Contains((subject, null)))
                 found.Add((recorded, []));
             if (exposed.Where(each => each.Subject == subject).Select(each => each.Member).OfType<string>().ToArray() is [_, ..] plain)
                 found.Add((recorded, plain));
-            return exposed.Count == 0;
-        }
-    }
-
-    private async ValueTask SearchAsync(PartitionId partition, Func<RecordedEvent, bool> isClean, CancellationToken cancellationToken)
-    {
-        var range = await book.Client.Partitions.RecordedRangeAsync(partition, cancellationToken).ConfigureAwait(false);
-        var next = _clean.GetValueOrDefault(partition) is var known && known > range.Start && known <= range.End ? known : range.Start;
-        for (var hasNone = true; next < range.End;)
-        {
-            var batch = await book.Client.Partitions.ReadFeedAsync(partition, next, RecordsAtOnce, cancellationToken).ConfigureAwait(false);
-            foreach (var recorded in batch.Events)
-                hasNone &= isClean(recorded);
-            next = batch.Next;
-            if (hasNone)
-                _clean[partition] = next;
+            return exposed.Count > 0;
         }
     }
 }

@@ -12,6 +12,9 @@ namespace Daybook.Core.Features;
 internal sealed record OffboardingBook(
     CheckedBook Book, Opening<StoredBook> Storage, PartitionRouter Router, ITenantConsumers Consumers)
 {
+    /// <inheritdoc cref="RemovalHost.IsFinalizedAsync"/>
+    public required Func<CancellationToken, ValueTask<bool>> IsFinalizedAsync { get; init; }
+
     public TenantRecords Records => new(Storage.Value!.Coordinator);
 
     public ClosedTenants Closed => Book.Models.Tenants;

@@ -26,7 +26,10 @@ internal sealed class OffboardingFeature : BookFeature, IModelFeature, IHasQueri
     public override void Attach(Book book, FeatureParts parts)
     {
         var tenants = new OffboardingBook(
-            book.Checked, book.Storage, book.Engine.Router, new TenantConsumers(book.Running, book));
+            book.Checked, book.Storage, book.Engine.Router, new TenantConsumers(book.Running, book))
+        {
+            IsFinalizedAsync = book.Removals.Host.IsFinalizedAsync,
+        };
         var manager = parts.Services.Add(new TenantManager(tenants, parts.Jobs));
         parts.Services.Add<StreamGate>(tenants.Closed);
         parts.Arriving.Add(token => tenants.Records.RefreshAsync(tenants.Closed, token));

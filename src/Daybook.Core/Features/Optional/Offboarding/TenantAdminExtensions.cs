@@ -50,8 +50,8 @@ public static class TenantAdminExtensions
 
     /// <summary>Deletes all of a tenant's data from the book. This cannot be undone, and the tenant's name cannot be reused.</summary>
     /// <remarks>
-    /// It first waits until reactions, outlets and named subscriptions have handled the tenant's events. The deletion continues after a
-    /// crash or a change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
+    /// It first suspends the tenant until reactions, outlets and named subscriptions have handled its events. After that, the deletion
+    /// continues after a crash or a change of owner. Calling it again joins a deletion in progress, and repeats a finished one.
     /// </remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="tenant">The tenant's name.</param>
@@ -76,13 +76,13 @@ public static class TenantAdminExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        await admin.GetTenantAsync(tenant, cancellationToken).ConfigureAwait(false);
+        var state = (await admin.GetTenantAsync(tenant, cancellationToken).ConfigureAwait(false)).State;
         var (client, _) = await RemovalCall.OfAsync(admin, cancellationToken).ConfigureAwait(false);
-        var order = JournalRemoval.OrderOf(Checked(tenant), client.Time.GetUtcNow(), options.Force);
-        var findings = await client.Removals.CheckAsync(order, RemovalCaller.Of(client), cancellationToken).ConfigureAwait(false);
+        var check = new TenantDeletionCheck(admin, client, tenant, options.Force);
+        var findings = await check.RunAsync(state, cancellationToken).ConfigureAwait(false);
         await admin.CarryOutAsync(options.Force ? TenantOrder.ForceDelete : TenantOrder.Delete, tenant, progress, cancellationToken)
             .ConfigureAwait(false);
-        await client.Removals.CheckAgainAsync(order, findings, cancellationToken).ConfigureAwait(false);
+        await client.Removals.CheckAgainAsync(check.Order, findings, cancellationToken).ConfigureAwait(false);
         return TenantDeletionReport.Of(findings);
     }
 

@@ -102,7 +102,8 @@ internal sealed class TenantManager
         await _driver.NoteOrderAsync(tenant, cancellationToken).ConfigureAwait(false);
         try
         {
-            var force = order == TenantOrder.ForceDelete || record is { Force: true, Step: not null };
+            var force = record is { Force: true, Step: not null }
+                || (order == TenantOrder.ForceDelete && await _book.IsFinalizedAsync(cancellationToken).ConfigureAwait(false));
             record = record with { Step = record.Step ?? TenantRecord.FirstStep, Error = null, Force = force };
             record = await _book.Records.WriteAsync(record, cancellationToken).ConfigureAwait(false);
         }

@@ -43,10 +43,10 @@ internal sealed partial class HostedOperations
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task<TenantDeletionReport> DeleteTenantAsync(string user, string tenant, bool force, CancellationToken cancellationToken)
     {
-        await _book.Admin.GetTenantAsync(tenant ?? "", cancellationToken).ConfigureAwait(false);
+        var state = (await _book.Admin.GetTenantAsync(tenant ?? "", cancellationToken).ConfigureAwait(false)).State;
         var client = await _book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        var order = JournalRemoval.OrderOf(tenant!, client.Time.GetUtcNow(), force);
-        var findings = await client.Removals.CheckAsync(order, [], cancellationToken).ConfigureAwait(false);
+        var findings = await new TenantDeletionCheck(_book.Admin, client, tenant!, force).RunAsync(state, cancellationToken)
+            .ConfigureAwait(false);
         await RecordAsync(new OperatorAction(user, "delete-tenant") { Tenant = tenant }, cancellationToken).ConfigureAwait(false);
         await _book.Admin.OrderAsync(force ? TenantOrder.ForceDelete : TenantOrder.Delete, tenant, cancellationToken).ConfigureAwait(false);
         return TenantDeletionReport.Of(findings);

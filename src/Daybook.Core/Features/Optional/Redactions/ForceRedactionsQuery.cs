@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
@@ -21,8 +22,11 @@ internal sealed class ForceRedactionsQuery(PartitionId partition, string stream)
         var store = new RemovalStore(owner.Removals.Host.Storage.Value!.Coordinator, owner.Map);
         foreach (var order in await store.ListAsync(cancellationToken).ConfigureAwait(false))
         {
-            if (order.Kind == RedactionPlan.Kind && RedactionPlan.Parse(order.Content).Streams.Contains(stream))
-                await owner.Removals.TryPlaceAsync(order with { Force = true }, cancellationToken).ConfigureAwait(false);
+            if (order.Kind != RedactionPlan.Kind || !RedactionPlan.Parse(order.Content).Streams.Contains(stream))
+                continue;
+            var stored = await owner.Removals.Host.Running.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
+            BookLevels.Require(stored.Level, BookLevels.V07, "Forcing an unfinished redaction");
+            await owner.Removals.TryPlaceAsync(order with { Force = true }, cancellationToken).ConfigureAwait(false);
         }
         return true;
     }

@@ -18,12 +18,16 @@ internal sealed class PlaceSurvey(Book book, PartitionOwner owner, Removal remov
         {
             if (removal.Scope.DeletesEvents) // first, because a consumer may leave a dead letter
                 await WaitForConsumersAsync(callers, owning.Token).ConfigureAwait(false);
+            var ofConsumers = _findings.Obstacles.Count;
             foreach (var place in book.Removals.Places)
             {
                 await place.CheckAsync(owner, removal.Scope, _findings, owning.Token).ConfigureAwait(false);
                 if (removal.Scope.DeletesEvents) // a redaction has its own search
                     await place.SurveyAsync(owner, this, owning.Token).ConfigureAwait(false);
             }
+            if (removal is { Scope.Force: true, EditsRecords: true } && _findings.Obstacles.Count > ofConsumers
+                && !await book.Removals.Host.IsFinalizedAsync(owning.Token).ConfigureAwait(false))
+                _findings.Refuse($"{_findings.Obstacles[ofConsumers]} To proceed anyway, run 'daybook upgrade finalize' first.");
             return _findings;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested && owner.Ended.IsCancellationRequested)
@@ -43,6 +47,7 @@ internal sealed class PlaceSurvey(Book book, PartitionOwner owner, Removal remov
         var waits = new List<Task<string?>>();
         foreach (var consumer in await Backlog.ListAsync(book, owner.Id, cancellationToken).ConfigureAwait(false))
         {
+            _findings.HasConsumers = true;
             var caller = Array.Find(callers, each => each.Consumer == consumer.Name
                 && (each.IsCertain || removal.Deletes(new StreamId(each.Stream)))
                 && (consumer.SpansPartitions || each.Partition == owner.Id.Value));

@@ -67,18 +67,8 @@ internal sealed class RemovalClient(IPartitionClient partitions, Scheduler sched
         }
     }
 
-    private async ValueTask<RemovalFindings> AskAllAsync(RemovalCheckRequest request, CancellationToken cancellationToken)
-    {
-        var json = JsonSerializer.Serialize(request, RemovalFindingsJson.Default.RemovalCheckRequest);
-        var findings = new RemovalFindings();
-        var asked = partitions.Map.All.Select(partition => AskAsync(new RemovalCheckQuery(partition, json), cancellationToken));
-        foreach (var found in await Task.WhenAll(asked).ConfigureAwait(false))
-            findings.Add(found);
-        return findings;
-    }
-
-    /// <summary>Another removal may restart the partition meanwhile.</summary>
-    private async Task<RemovalFindings> AskAsync(RemovalCheckQuery query, CancellationToken cancellationToken)
+    /// <summary>Sends a request that can be repeated. Another removal may restart the partition meanwhile.</summary>
+    public async Task<T> AskAsync<T>(RpcRequest<T> query, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -86,17 +76,35 @@ internal sealed class RemovalClient(IPartitionClient partitions, Scheduler sched
             {
                 return await partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false);
             }
-            catch (DaybookException e) when (RpcRequest.IsUnknownKind(e))
-            {
-                return new()
-                {
-                    Unreached = ["Some processes run Daybook 0.6.0. They neither wait for consumers nor remove data from read models."],
-                };
-            }
             catch (DaybookException e) when (e.IsTransient && attempt < Attempts)
             {
                 await PauseAsync(attempt, cancellationToken).ConfigureAwait(false);
             }
+        }
+    }
+
+    private async ValueTask<RemovalFindings> AskAllAsync(RemovalCheckRequest request, CancellationToken cancellationToken)
+    {
+        var json = JsonSerializer.Serialize(request, RemovalFindingsJson.Default.RemovalCheckRequest);
+        var findings = new RemovalFindings();
+        var asked = partitions.Map.All.Select(partition => CheckAsync(new RemovalCheckQuery(partition, json), cancellationToken));
+        foreach (var found in await Task.WhenAll(asked).ConfigureAwait(false))
+            findings.Add(found);
+        return findings;
+    }
+
+    private async Task<RemovalFindings> CheckAsync(RemovalCheckQuery query, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AskAsync(query, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (RpcRequest.IsUnknownKind(e))
+        {
+            return new()
+            {
+                Unreached = ["Some processes run Daybook 0.6.0. They neither wait for consumers nor remove data from read models."],
+            };
         }
     }
 

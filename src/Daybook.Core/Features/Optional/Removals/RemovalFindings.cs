@@ -15,6 +15,9 @@ internal sealed class RemovalFindings : IRemovalFindings
     /// <summary>How many things of each kind are deleted or changed.</summary>
     public Dictionary<string, long> Counts { get; init; } = [];
 
+    /// <summary>Whether any reaction, outlet or subscription could be owed an event that is deleted.</summary>
+    public bool HasConsumers { get; set; }
+
     public void Refuse(string sentence) => Refusals.Add(sentence);
 
     public void Blocks(string sentence) => Obstacles.Add(sentence);
@@ -28,6 +31,7 @@ internal sealed class RemovalFindings : IRemovalFindings
         Refusals.AddRange(other.Refusals);
         Obstacles.AddRange(other.Obstacles);
         Unreached.AddRange(other.Unreached);
+        HasConsumers |= other.HasConsumers;
         foreach (var (kind, count) in other.Counts)
             Count(kind, count);
     }

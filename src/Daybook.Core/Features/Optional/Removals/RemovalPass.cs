@@ -5,12 +5,14 @@ namespace Daybook.Core.Features;
 
 /// <summary>Takes the partitions of this process as far as they get with an order. Used by one caller at a time.</summary>
 /// <param name="host">The book.</param>
+/// <param name="worker">Has the kinds of orders, and the places.</param>
 /// <param name="newRun">Starts an order in a partition.</param>
-internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, PartitionId, RemovalRun> newRun)
+internal sealed class RemovalPass(RemovalHost host, RemovalWorker worker, Func<RemovalOrder, PartitionId, RemovalRun> newRun)
 {
     private const int MostErrorChars = 1000;
 
     private readonly Dictionary<PartitionId, RemovalRun> _runs = [];
+    private readonly Dictionary<RemovalOrder, Removal> _described = [];
     private readonly HashSet<(Guid Order, PartitionId Partition)> _purged = [];
 
     /// <summary>Why a partition made no progress in the last pass; null if all did.</summary>
@@ -55,17 +57,25 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
 
             async ValueTask AskAsync(CancellationToken token)
             {
-                if (await newRun(order, partition).FollowAsync(token).ConfigureAwait(false))
+                // The caller of a forced removal asks the places itself what they have passed over.
+                var owner = host.Local.Router.OwnerOf(partition);
+                if (await worker.FollowAsync(owner, order, Describe(order).Scope, new RemovalFindings(), token).ConfigureAwait(false))
                     step = RemovalStep.Done;
             }
         }
     }
+
+    /// <summary>An order's removal, for what is the same in all partitions.</summary>
+    public Removal Describe(RemovalOrder order) =>
+        _described.GetValueOrDefault(order) ?? (_described[order] = worker.Create(order, default));
 
     /// <summary>Begins a pass, and drops what is kept for orders that are gone.</summary>
     public void Begin(List<RemovalOrder> orders)
     {
         Failure = null;
         _purged.RemoveWhere(each => !orders.Exists(order => order.Token == each.Order));
+        foreach (var order in _described.Keys.Except(orders).ToList())
+            _described.Remove(order);
         foreach (var (partition, _) in _runs.Where(each => !orders.Contains(each.Value.Order)).ToList())
             Drop(partition);
     }
@@ -74,11 +84,10 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
         RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress[] all, CancellationToken cancellationToken)
     {
         var progress = all[partition.Value];
-        if (_runs.GetValueOrDefault(partition) is { } busy && busy.Order != order
-            && await TryAsideAsync(store, order, partition, all, cancellationToken).ConfigureAwait(false))
-            return all[partition.Value];
         if (_runs.GetValueOrDefault(partition) is { } other && other.Order != order)
         {
+            if (worker.Kinds.ContainsKey(order.Kind) && !Describe(order).EditsRecords)
+                return await RunAsideAsync(store, order, partition, all, cancellationToken).ConfigureAwait(false);
             // One at a time, so that they do not restart the partition in turns.
             if (other.Progress.Step < RemovalStep.Purge && string.CompareOrdinal(other.Order.Id, order.Id) < 0)
                 return await WaitAsync(store, order, partition, progress, other, cancellationToken).ConfigureAwait(false);
@@ -99,24 +108,15 @@ internal sealed class RemovalPass(RemovalHost host, Func<RemovalOrder, Partition
     }
 
     /// <summary>An order that edits no records restarts nothing, so it need not wait for another one.</summary>
-    /// <returns>False for any other order.</returns>
-    private async ValueTask<bool> TryAsideAsync(
+    private async ValueTask<RemovalProgress> RunAsideAsync(
         RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress[] all, CancellationToken cancellationToken)
     {
-        RemovalRun? aside = null;
-        var error = await TryAsync(order, partition, RunAsync, cancellationToken).ConfigureAwait(false);
-        if (aside is not { EditsRecords: false })
-            return false;
+        using var aside = newRun(order, partition);
+        var error = await TryAsync(order, partition, token => aside.RunAsync(all, token), cancellationToken).ConfigureAwait(false);
         all[partition.Value] = aside.Progress;
         if (error is not null)
             await SaveAsync(store, order, partition, all, aside.Progress.Step, error, cancellationToken).ConfigureAwait(false);
-        return true;
-
-        ValueTask RunAsync(CancellationToken token)
-        {
-            aside = newRun(order, partition);
-            return aside.EditsRecords ? default : aside.RunAsync(all, token);
-        }
+        return all[partition.Value];
     }
 
     private static async ValueTask SaveAsync(RemovalStore store, RemovalOrder order, PartitionId partition, RemovalProgress[] all,

@@ -45,8 +45,6 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     /// <summary>Whether it waits for the states of another partition.</summary>
     public bool IsWaiting { get; private set; }
 
-    public bool EditsRecords => removal.EditsRecords;
-
     private long Bytes => LedgerRewrite.StretchBytes + removal.Bytes;
 
     private ReportingEditor Editor => new(removal, Job.Progress);
@@ -66,16 +64,6 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
         else if (!_hasBegun || Progress.Error is not null)
             await AsOwnerAsync(context.Owner, BeginAsync, cancellationToken).ConfigureAwait(false);
         IsWaiting = !isLastRound;
-    }
-
-    /// <summary>Whether all places have followed. The caller of a forced removal asks them itself what they have passed over.</summary>
-    public async ValueTask<bool> FollowAsync(CancellationToken cancellationToken)
-    {
-        var isDone = true;
-        foreach (var place in Places)
-            isDone &= await place.FollowAsync(context.Owner, order, removal.Scope, new RemovalFindings(), cancellationToken)
-                .ConfigureAwait(false);
-        return isDone;
     }
 
     /// <param name="error">Why it failed; null if it succeeded.</param>

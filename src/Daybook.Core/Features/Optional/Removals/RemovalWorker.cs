@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Jobs;
 using Daybook.Scheduling;
@@ -41,7 +42,7 @@ internal sealed partial class RemovalWorker
             First = NextRun.WhenWoken, Time = host.Time, Backoff = s_pauses, StuckAfter = s_stuckAfter,
         };
         Places = parts.Places;
-        _pass = new RemovalPass(host, (order, partition) =>
+        _pass = new RemovalPass(host, this, (order, partition) =>
             new RemovalRun(order, Create(order, partition), new RemovalContext(host, partition), Store) { Job = _job!, Places = Places });
         _job = parts.Jobs.Start(options with { LogFailure = LogFailure }, StepAsync);
         if (host.Partitions is not LocalPartitionClient)
@@ -82,7 +83,8 @@ internal sealed partial class RemovalWorker
         await _host.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            var placed = order with { Token = _host.Scheduler.NewId(), Book = _host.Storage.Value!.Id };
+            var force = order.Force && await _host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
+            var placed = order with { Token = _host.Scheduler.NewId(), Book = _host.Storage.Value!.Id, Force = force };
             return await Store.TryPlaceAsync(placed, CancellationToken.None).ConfigureAwait(false);
         }
         finally
@@ -107,6 +109,16 @@ internal sealed partial class RemovalWorker
             ? create(order, new RemovalContext(_host, partition))
             : throw new DaybookException(ErrorCode.NewerFormat,
                 $"This version does not know removals of the kind '{order.Kind}'. Run the version that started it.");
+
+    /// <summary>Whether all places have followed an order in a partition.</summary>
+    public async ValueTask<bool> FollowAsync(
+        PartitionOwner owner, RemovalOrder order, RemovalScope scope, IRemovalFindings findings, CancellationToken cancellationToken)
+    {
+        var isDone = true;
+        foreach (var place in Places)
+            isDone &= await place.FollowAsync(owner, order, scope, findings, cancellationToken).ConfigureAwait(false);
+        return isDone;
+    }
 
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
@@ -147,7 +159,7 @@ internal sealed partial class RemovalWorker
                 continue;
             foreach (var place in Places)
                 await place.FinishAsync(cancellationToken).ConfigureAwait(false);
-            Func<Task>? waitForReaders = Create(order, default).EditsRecords ? () => _host.WaitForReadersAsync(cancellationToken) : null;
+            Func<Task>? waitForReaders = _pass.Describe(order).EditsRecords ? () => _host.WaitForReadersAsync(cancellationToken) : null;
             await Store.CompleteAsync(order, waitForReaders, cancellationToken).ConfigureAwait(false);
             LogDone(_logger, order.Kind, order.Id);
         }
