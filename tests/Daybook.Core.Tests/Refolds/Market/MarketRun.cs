@@ -21,6 +21,9 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
     /// <summary>Compares further read models.</summary>
     public Func<Book, IReadOnlyList<SaleLine>, Task> CompareOthers { get; init; } = static (_, _) => Task.CompletedTask;
 
+    /// <summary>Ends the book before a restart, and at the end.</summary>
+    public Func<Book, ValueTask> Close { get; init; } = static book => book.DisposeAsync();
+
     /// <summary>Runs after each restart.</summary>
     public Func<Book, Task> Restarted { get; init; } = static _ => Task.CompletedTask;
 
@@ -49,7 +52,7 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
         }
         finally
         {
-            await _book.DisposeAsync();
+            await Close(_book);
         }
     }
 
@@ -124,7 +127,7 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
         var earlier = _lines.FindLast(each => each.Tenant == tenant && each.Sold.Email is not null);
         var buyer = earlier is not null && random.Next(2) == 0 ? earlier.Sold.Buyer : $"b{number}";
         var sale = earlier is not null && random.Next(3) == 0 ? earlier.Sale : $"s{number}";
-        var sold = new Sold(buyer, $"{buyer}@example.org", $"stall{random.Next(3)}", $"secret-note-{number}", random.Next(1, 100));
+        var sold = new Sold(buyer, $"{buyer}@example.org", $"stall{random.Next(3)}", $"secret-{number}-note", random.Next(1, 100));
         if (_joined.Add((tenant, buyer)))
             await SendAsync(tenant, new Join(buyer, "Ann"));
         await SendAsync(tenant, new Sell(sale, buyer, sold.Email!, sold.Stall, sold.Note, sold.Amount));
@@ -164,7 +167,7 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
 
     private async Task RestartAsync()
     {
-        await _book.DisposeAsync();
+        await Close(_book);
         _book = await open();
         await Restarted(_book);
     }
