@@ -20,7 +20,7 @@ public sealed partial class PageTests
         await Expect(page.Locator(".groups h2")).ToHaveTextAsync(["member", "stock"]);
         await Expect(page.Locator(".names a")).ToHaveTextAsync(["member/ann", "stock/pen", "stock/ink"]);
         await page.Keyboard.TypeAsync("member.");
-        await Expect(page.Locator(".names a")).ToHaveTextAsync(["member.email/ann@example.org"]);
+        await Expect(page.Locator(".names a")).ToHaveTextAsync(["member.email/=7767020e10b13c19ec5ca04bc8da184b"]);
 
         await FollowAsync(page, "Commands");
         await Expect(page.Locator("[aria-label$='by type'] tbody tr", new() { HasText = "Takerejected" })).ToBeVisibleAsync();

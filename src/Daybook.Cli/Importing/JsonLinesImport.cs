@@ -50,10 +50,13 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
     public async Task<long> CompareAsync(ProgressMeter meter, CancellationToken cancellationToken)
     {
         var events = await CountBookAsync(meter, cancellationToken).ConfigureAwait(false);
-        foreach (var line in events == 0 ? [] : file.Read(null, cancellationToken))
+        var flawOf = await BookOperations.ReadImportCheckAsync(book, cancellationToken).ConfigureAwait(false);
+        foreach (var line in events == 0 && flawOf is null ? [] : file.Read(null, cancellationToken))
         {
             var e = line.Event;
             meter.Add();
+            if (e.Version.Value > (_present[e.Stream.Value]?.Version ?? 0) && flawOf?.Invoke(e) is { } flaw)
+                throw file.ErrorAt(line.Number, $"{flaw} Nothing was imported.");
             if (_present[e.Stream.Value] is { } found && e.Version.Value - EventJson.VersionsOf(e) < found.Version)
                 _present[e.Stream.Value] = found with
                 {

@@ -18,6 +18,7 @@ internal sealed class MartenImport(
 
     private MartenEvent? _current;
     private long _appended;
+    private Func<RecordedEvent, string?>? _flawOf;
 
     /// <summary>How many events were read from Marten.</summary>
     public long Events { get; private set; }
@@ -33,6 +34,7 @@ internal sealed class MartenImport(
     /// <exception cref="DaybookException">An event cannot be copied, or the book has other events in a stream.</exception>
     public async Task<long> RunAsync(StoredBook book, TemporaryMap<MartenTally> there, bool asHistory)
     {
+        _flawOf = await BookOperations.ReadImportCheckAsync(book, CancellationToken.None).ConfigureAwait(false);
         try
         {
             await book.ImportAsync([], MissingAsync(there), asHistory, CancellationToken.None).ConfigureAwait(false);
@@ -93,7 +95,9 @@ internal sealed class MartenImport(
                 "into a new book. Otherwise use the mapping file of the first import. To copy as an earlier release did, add " +
                 $"\"keepTypeNames\": true, map the event type \"tombstone\" to \"{ImportMap.Omit}\", and add \"otherMembers\": \"keep\" " +
                 "if the file has no \"members\".");
-        return version > found.Events ? recorded : null;
+        if (version <= found.Events)
+            return null;
+        return _flawOf?.Invoke(recorded) is { } flaw ? throw new DaybookException(ErrorCode.InvalidArgument, flaw) : recorded;
     }
 
     private static EventMetadata MetadataOf(MartenEvent e, string? scope)

@@ -28,8 +28,10 @@ internal static class KeyCommands
                     $"File '{Path.GetFullPath(source)}' {(Directory.Exists(source) ? "is a folder" : "does not exist")}. The keys of an " +
                     "embedded book are in 'subject-keys.db' in its folder, once it has some.");
             var console = words.InvocationConfiguration;
-            await KeysFile.CopyAsync(Open(source, place, isReadOnly: true), Open(words.GetRequiredValue(to), place, isReadOnly: false),
-                tenant.Filter(words), console.Output, console.Error, token).ConfigureAwait(false);
+            var target = words.GetRequiredValue(to);
+            var isMove = tenant.Name(words) is not null && (IsDatabase(target) || Path.GetFileName(target) == ReadOnlyFolder.KeysFile);
+            await KeysFile.CopyAsync(Open(source, place, isReadOnly: true), Open(target, place, isReadOnly: false),
+                tenant.Filter(words), isMove, console.Output, console.Error, token).ConfigureAwait(false);
         });
         return new Command("keys", "Copy the keys of personal data.") { copy };
     }

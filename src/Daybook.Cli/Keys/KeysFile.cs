@@ -41,7 +41,8 @@ internal sealed class KeysFile(string description)
         {
             await to.AddAsync([], cancellationToken).ConfigureAwait(false); // creates the file, so that the import finds one
             var notes = words.InvocationConfiguration.Error; // the lines may go to standard output
-            if (await CopyAsync(from, to, includes, notes, notes, cancellationToken).ConfigureAwait(false) == 0 && hasPersonalData)
+            if (await CopyAsync(from, to, includes, isMove: false, notes, notes, cancellationToken).ConfigureAwait(false) == 0
+                && hasPersonalData)
                 throw Invalid($"The events have personal data, but their keys are not in {place}. {Remedy}");
         };
     }
@@ -61,15 +62,19 @@ internal sealed class KeysFile(string description)
             _ => throw Invalid($"A book on a cluster has no default key store. {Remedy}"),
         };
         var console = words.InvocationConfiguration;
-        return () => CopyAsync(ReadOnlyFolder.OpenKeys(file), to, _ => true, console.Output, console.Error, cancellationToken);
+        return () => CopyAsync(
+            ReadOnlyFolder.OpenKeys(file), to, _ => true, isMove: true, console.Output, console.Error, cancellationToken);
     }
 
-    /// <summary>Copies keys, and reports that.</summary>
+    /// <summary>Copies keys, and reports that. A move has the store of another book as its target.</summary>
     /// <returns>The number of subjects.</returns>
-    public static async Task<int> CopyAsync(ISubjectKeyStore from, ISubjectKeyStore to, Func<string, bool> includes,
+    public static async Task<int> CopyAsync(ISubjectKeyStore from, ISubjectKeyStore to, Func<string, bool> includes, bool isMove,
         TextWriter report, TextWriter warnings, CancellationToken cancellationToken)
     {
-        var (count, dropped) = await SubjectKeyCopies.CopySomeAsync(from, to, includes, cancellationToken).ConfigureAwait(false);
+        var (count, dropped) = isMove
+            ? await SubjectKeyCopies.MoveSomeAsync(from, to, includes, TimeProvider.System.GetUtcNow(), cancellationToken)
+                .ConfigureAwait(false)
+            : await SubjectKeyCopies.CopySomeAsync(from, to, includes, cancellationToken).ConfigureAwait(false);
         await report.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
             $"The keys of {count:N0} data subjects were copied, including the records of erased keys.")).ConfigureAwait(false);
         if (dropped > 0)

@@ -21,6 +21,7 @@ internal static class FeatureList
         new ForgettingFeature { Needs = [typeof(RemovalFeature), typeof(RedactionFeature)] },
         new OffboardingFeature { Needs = [typeof(RemovalFeature)] },
         new DeletionFeature { Needs = [typeof(RemovalFeature)] },
+        new PlainClaimFeature { Needs = [typeof(RemovalFeature)] },
         new RetentionFeature(),
         new EventsTableFeature(),
         new AsOfFeature(),

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -21,9 +22,15 @@ internal abstract partial class BookOperations
     public static async Task RepeatChecksAsync(StoredBook book, bool ofKeys, CancellationToken cancellationToken)
     {
         await CheckRecords.Unique.ChangeAsync(book.Coordinator, _ => null, cancellationToken).ConfigureAwait(false);
+        await HashedClaims.ResetAsync(book, cancellationToken).ConfigureAwait(false);
         if (ofKeys)
             await CheckRecords.Keys.ChangeAsync(book.Coordinator, _ => null, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Reads the marks of a book's application, because an import cannot encrypt personal data.</summary>
+    /// <returns>Returns why an event must not be imported, if there is a reason. Null if the book knows no marks.</returns>
+    public static async Task<Func<RecordedEvent, string?>?> ReadImportCheckAsync(StoredBook book, CancellationToken cancellationToken) =>
+        await MarkedMembers.ReadAsync(book, cancellationToken).ConfigureAwait(false) is { HasAny: true } marks ? marks.FlawOf : null;
 
     /// <summary>Opens the lines of an export: all matching events that the book has at this moment, partition by partition.</summary>
     /// <param name="withCopies">See <see cref="OpenEventsWithCopiesAsync"/>. The export of a tenant always has them.</param>

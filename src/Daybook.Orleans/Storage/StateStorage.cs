@@ -43,6 +43,11 @@ internal sealed class StateStorage(
 
     private async Task StoreAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
+        if (grainState.State is { } state && TypeLayout.PersonalMemberIn(state) is { } marked)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{marked}' is marked as personal data, but a persistent state cannot be encrypted, so it was not stored. Keep that " +
+                "data in an aggregate, or in [EventType] events of a grain with Daybook's log-consistency provider. Or remove the mark.");
+
         // Before the first await, as another call of the grain may change the state afterwards.
         var written = new GrainStateWritten(stateName, serializer.Write(grainState.State).Data);
         grainState.ETag = await AppendAsync(grainId, stateName, grainState.ETag, written, cancellationToken);

@@ -14,7 +14,7 @@ internal static class TypeLayout
     private static readonly ConcurrentDictionary<Type, Field[]> s_fields = new();
     private static readonly ConcurrentDictionary<Type, string[]> s_members = new();
     private static readonly ConcurrentDictionary<Type, bool> s_personal = new();
-    private static readonly ConcurrentDictionary<Type, bool> s_inheritsPersonal = new();
+    private static readonly ConcurrentDictionary<Type, string?> s_marks = new();
 
     /// <summary>The fields of a type and of its bases.</summary>
     public static Field[] FieldsOf(Type type) => s_fields.GetOrAdd(type, static type =>
@@ -38,14 +38,24 @@ internal static class TypeLayout
             .Any(member => member.IsDefined(typeof(PersonalDataAttribute), inherit: true))));
 
     /// <summary>The same with the marks of base classes, interfaces and members that are not public.</summary>
-    public static bool MayHavePersonalData(Type type) => s_inheritsPersonal.GetOrAdd(type, static type => Reachable(type).Any(HasMark));
+    public static bool MayHavePersonalData(Type type) => MarkIn(type) is not null;
 
-    private static bool HasMark(Type type)
+    /// <summary>A marked member of a type that a value holds, or of one that such a type declares; null if there is none.</summary>
+    public static string? PersonalMemberIn(object value) =>
+        ValueShape.TypesIn(value).Select(MarkIn).FirstOrDefault(mark => mark is not null);
+
+    private static string? MarkIn(Type type) =>
+        s_marks.GetOrAdd(type, static type => Reachable(type).Select(MarkOf).FirstOrDefault(mark => mark is not null));
+
+    private static string? MarkOf(Type type)
     {
         const BindingFlags all = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
-        return type.GetProperties(all).Concat<ICustomAttributeProvider>(type.GetConstructors(all).SelectMany(made => made.GetParameters()))
-            .Any(member => member.IsDefined(typeof(PersonalDataAttribute), inherit: true))
-            || type.GetInterfaces().Append(type.BaseType).OfType<Type>().Any(HasMark);
+        var name = type.GetProperties(all).FirstOrDefault(IsMarked)?.Name
+            ?? type.GetConstructors(all).SelectMany(made => made.GetParameters()).FirstOrDefault(IsMarked)?.Name;
+        return name is not null ? $"{type}.{name}"
+            : type.GetInterfaces().Append(type.BaseType).OfType<Type>().Select(MarkOf).FirstOrDefault(mark => mark is not null);
+
+        static bool IsMarked(ICustomAttributeProvider member) => member.IsDefined(typeof(PersonalDataAttribute), inherit: true);
     }
 
     private static string[] MembersOf(Type type) => s_members.GetOrAdd(type, static type => [.. Reachable(type).SelectMany(part =>

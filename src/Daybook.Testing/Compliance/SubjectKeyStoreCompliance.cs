@@ -100,6 +100,19 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
             ExpectKey(expected, actual);
     }
 
+    /// <summary>Checks that deleting people (data subjects) removes their names too, and keeps the numbering of erased keys.</summary>
+    public async Task Deleted_subjects_lose_their_names()
+    {
+        var store = await OpenStoreAsync();
+        await store.AddAsync([NewKey("ann"), NewKey("bob"), NewKey("cy")]);
+        await store.EraseAsync("bob", s_noon);
+        await store.DeleteAsync(["ann", "bob", "nobody"], s_noon);
+        var other = await OpenStoreAsync();
+        Expect.Equal(0, (await other.FindAsync(["ann", "bob", "nobody"])).Count);
+        Expect.Equal("cy", (await other.ListAsync("")).Single(key => key.ForgottenAt is null).Subject);
+        Expect.Equal("daybook.keys/removed-1", (await other.ForgottenAsync(0)).Single().Subject);
+    }
+
     private async Task EraseAsync(int number)
     {
         await Scheduler.ThreadPool.YieldAsync();

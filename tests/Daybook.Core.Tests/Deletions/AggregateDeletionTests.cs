@@ -70,7 +70,7 @@ public sealed class AggregateDeletionTests
             Also removed: Timers that would send 'Daybook.Core.Tests.Tenants.Reward': 1.
             Stays: squad/red keeps its copies of the events of member/ann: 1.
             Stays: Readers, projections and dead letters still get the events that other aggregates keep.
-            Stays: A unique value of member/ann becomes free. Its claim keeps its name, member.email/ann@example.org.
+            Stays: The unique values of member/ann become free. Their claims stay, and can confirm a guess of a value.
             Stays: Other aggregates keep their side of shared commands, with its metadata.
             Stays: The book keeps each aggregate's name, and the ids and times of its commands.
             Not reached: Earlier backups, exports and clones keep the data.

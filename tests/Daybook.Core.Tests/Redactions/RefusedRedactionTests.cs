@@ -46,7 +46,7 @@ public sealed class RefusedRedactionTests
     }
 
     [Fact]
-    public async Task Earlier_unique_value_is_redacted_and_its_claim_is_reported()
+    public async Task Earlier_unique_value_is_redacted_and_no_claim_keeps_it()
     {
         await using var cards = await OpenAsync();
         await cards.Book.Send(new TakeHandle("1", "ann-the-first"));
@@ -54,7 +54,7 @@ public sealed class RefusedRedactionTests
 
         var report = await cards.Book.Admin.RedactAsync(Request with { Stream = new("handle/1"), Fields = [new("name")] });
 
-        Assert.Contains("The claim of an earlier Name", Assert.Single(report.Remains), StringComparison.Ordinal);
+        Assert.Empty(report.Remains);
         Assert.Equal("""{"name":"[redacted]"}""", await cards.BodyAsync("handle/1"));
         Assert.IsType<Outcome.Rejected>(await cards.Book.Send(new TakeHandle("2", "ann")));
     }

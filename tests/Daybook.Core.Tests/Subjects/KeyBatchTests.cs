@@ -121,6 +121,10 @@ public sealed class KeyBatchTests
         public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default) =>
             _keys.EraseAsync(subject, at, cancellationToken);
 
+        public ValueTask DeleteAsync(
+            IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default) =>
+            _keys.DeleteAsync(subjects, at, cancellationToken);
+
         public ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
             _keys.ListAsync(after, cancellationToken);
 

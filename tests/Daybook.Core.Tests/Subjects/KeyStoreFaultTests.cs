@@ -172,6 +172,10 @@ public sealed class KeyStoreFaultTests
         public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default) =>
             Keys.EraseAsync(subject, at, cancellationToken);
 
+        public ValueTask DeleteAsync(
+            IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default) =>
+            Keys.DeleteAsync(subjects, at, cancellationToken);
+
         public ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
             Keys.ListAsync(after, cancellationToken);
 

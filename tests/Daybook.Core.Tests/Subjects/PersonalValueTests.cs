@@ -73,7 +73,7 @@ public sealed class PersonalValueTests
     }
 
     [Fact]
-    public async Task Unmarked_member_of_a_timer_is_erased_if_it_repeats_a_personal_member_of_the_decision()
+    public async Task Unmarked_member_of_a_timer_is_erased_with_the_personal_data_of_its_decision()
     {
         var timer = await PlanAsync(new Remind("ann", Email, $"not {Email[..3]}"), Email);
         Assert.DoesNotContain(Email, Encoding.UTF8.GetString(timer.Body), StringComparison.Ordinal);
@@ -81,7 +81,7 @@ public sealed class PersonalValueTests
         Assert.Equal($"{Email}|not ann", Assert.IsType<Outcome.Accepted>(await timer.SendAsync(book, default)).Result);
         await book.PersonalData.ForgetAsync(s_ann);
         var next = timer with { Id = Guid.NewGuid() };
-        Assert.Equal("|not ann", Assert.IsType<Outcome.Accepted>(await next.SendAsync(book, default)).Result);
+        Assert.Equal("|", Assert.IsType<Outcome.Accepted>(await next.SendAsync(book, default)).Result);
     }
 
     [Fact]

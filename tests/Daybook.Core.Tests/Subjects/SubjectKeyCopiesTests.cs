@@ -1,5 +1,6 @@
 using Daybook.Core.Tests.Engine;
 using Daybook.Subjects;
+using ClubBook = Daybook.Core.Tests.Tenants.ClubBook;
 
 namespace Daybook.Core.Tests.Subjects;
 
@@ -37,6 +38,26 @@ public sealed class SubjectKeyCopiesTests
         await from.CopyToAsync(to);
         Assert.All(await to.FindAsync(["ann", "bob"]), key => Assert.Equal(s_noon, key.ForgottenAt));
     }
+
+    [Theory]
+    [InlineData("backup", 0)]
+    [InlineData("moved", 1)]
+    [InlineData("another book", 1)]
+    public void Keys_of_a_deleted_tenant_are_deleted_only_in_a_copy(string target, int left) => ClubBook.Run(async club =>
+    {
+        var to = new MemorySubjectKeyStore();
+        await club.AcceptAsync(club.North, new Register("ann", "Ann", "Bonn"));
+        if (target == "moved")
+            await SubjectKeyCopies.MoveSomeAsync(club.Keys, to, _ => true, s_noon, default);
+        else
+            await club.Keys.CopyToAsync(to);
+        await to.AddAsync(target == "another book" ? [new SubjectKey("customer/zoe", new byte[] { 1 })] : []);
+        await club.Book.Admin.DeleteTenantAsync("north");
+
+        await club.Keys.CopyToAsync(to);
+
+        Assert.Equal(left, (await to.ListAsync("")).Count(key => key.Subject.EndsWith("/ann", StringComparison.Ordinal)));
+    }, book => book.AddHandlers(typeof(CustomerHandlers)));
 
     [Fact]
     public async Task Keys_of_another_book_are_not_mixed_with_these()

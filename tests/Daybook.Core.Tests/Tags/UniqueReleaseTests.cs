@@ -1,3 +1,6 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Subjects;
@@ -99,6 +102,7 @@ public sealed class UniqueReleaseTests
     [Fact]
     public async Task Claim_in_clear_text_holds_before_any_backfill_and_shows_in_the_proof()
     {
+        await _coordinator.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new(BookLevels.V06)));
         await NameAsync<Exact>(("1", "Ann"));
         var builder = Place(new()).AddAggregate<Personal>();
         builder.Setup.UseSeams(_ => new BookSeams { IsChecked = false });
@@ -106,6 +110,16 @@ public sealed class UniqueReleaseTests
         Assert.IsType<Outcome.Rejected>(await NameAsync(book, "2", "Ann"));
         var proof = await book.PersonalData.EventsOfAsync(StreamId.For("user", "1")).ToListAsync();
         Assert.Contains(proof, found => found is { Recorded.Stream.Value: "user.login/Ann", State: PersonalDataState.Plain });
+    }
+
+    [Fact]
+    public async Task Claim_from_before_the_mark_holds_before_any_backfill()
+    {
+        await NameAsync<Exact>(("1", "Ann"));
+        var builder = Place(new()).AddAggregate<Personal>();
+        builder.Setup.UseSeams(_ => new BookSeams { IsChecked = false });
+        await using var book = await builder.OpenAsync();
+        Assert.IsType<Outcome.Rejected>(await NameAsync(book, "2", "Ann"));
     }
 
     [Fact]

@@ -22,6 +22,18 @@ public abstract partial class ProviderTests
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task State_that_holds_personal_data_is_refused()
+    {
+        var grain = (await NoteAsync()).GetGrainId();
+        var state = new GrainState<List<TallyEvent>>([new Added(1), new Signed("Ada")]);
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => Storage.WriteStateAsync("a", grain, state));
+
+        Assert.Contains("Signed.Name' is marked as personal data", refused.Message, StringComparison.Ordinal);
+        Assert.Empty(await ReadAsync(GrainStreams.StateOf(grain, "a")));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Every_write_and_clear_changes_the_etag_to_the_version_of_the_stream()
     {
         var (grain, state) = ((await NoteAsync()).GetGrainId(), StateOf("Привет", null));

@@ -65,6 +65,7 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         if (storage.IsMigrating && !AwaitsPlugins)
             await BookMigration.CompleteAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         await RecordModelAsync(book, accepted, twins, cancellationToken).ConfigureAwait(false);
+        await HashedClaims.AdmitAsync(book, plan.Models, _streams, cancellationToken).ConfigureAwait(false);
         if (SendsCommands && !accepted.Model.Shapes.IsTrial)
             await new NewReactions(book, plan.Time).RecordAsync(plan.ReadModels.Reactions, cancellationToken).ConfigureAwait(false);
         if (plan.ClaimsIds)

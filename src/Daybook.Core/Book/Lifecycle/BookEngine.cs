@@ -32,6 +32,7 @@ internal sealed class BookEngine
             new Opening<StoredBook>("store of the book", _stores.OpenAsync, _readiness, scheduler, time, plan.Logger) { Jobs = plan.Jobs });
         _agreement = new BookAgreement(plan.Extension is { } plugins ? plugins.AgreeAsync : null, Storage);
         Level = new CurrentLevel(Storage, scheduler);
+        plan.Models.Claims.AllowsHashes = () => Level.Value >= BookLevels.V07;
         _leads = new ProjectionLeads(Storage, options.Partitions, plan.IsSpread, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
         Ids = new IdChecks(plan, Storage);

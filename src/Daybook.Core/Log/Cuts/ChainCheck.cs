@@ -41,7 +41,8 @@ internal sealed class ChainCheck
         foreach (var (i, link) in links.Index())
         {
             var expected = _streams.GetValueOrDefault(link.Stream);
-            var stated = i < previous.Length ? link.Before with { At = previous[i] } : link.Before;
+            var index = previous.Length > links.Length ? link.Index ?? int.MaxValue : i;
+            var stated = index < previous.Length ? link.Before with { At = previous[index] } : link.Before;
             if (stated != expected)
                 Violation ??= $"the record at {at} continues stream '{link.Stream}' from {stated}, but the stream ends with {expected}.";
             _streams[link.Stream] = new StreamMark(at, link.LastVersion);
@@ -60,10 +61,11 @@ internal sealed class ChainCheck
         for (var i = 0; i < links.Length; i++)
         {
             var group = groups.Next();
-            links[i] = new Link(Encoding.UTF8.GetString(group.Stream), new(group.Previous, group.FirstVersion - 1), group.LastVersion);
+            links[i] = new Link(
+                Encoding.UTF8.GetString(group.Stream), new(group.Previous, group.FirstVersion - 1), group.LastVersion, group.Link);
         }
         return links;
     }
 
-    private readonly record struct Link(string Stream, StreamMark Before, long LastVersion);
+    private readonly record struct Link(string Stream, StreamMark Before, long LastVersion, int? Index);
 }

@@ -9,6 +9,9 @@ namespace Daybook.Core.Log;
 internal readonly ref struct EventGroup(
     ReadOnlySpan<byte> stream, long firstVersion, int count, Location previous, int eventsStart, ReadOnlySpan<byte> events)
 {
+    /// <summary>No record begins there, because it is within the frame of an entry.</summary>
+    private const int LinkByte = 1;
+
     /// <summary>The stream's name in UTF-8.</summary>
     public ReadOnlySpan<byte> Stream { get; } = stream;
 
@@ -21,7 +24,10 @@ internal readonly ref struct EventGroup(
 
     /// <summary>In a prepared record: whether the events before these were only prepared too, so that it could not know where they
     /// would be committed.</summary>
-    public bool IsFollower => FirstVersion > 1 && Previous.IsNone;
+    public bool IsFollower => FirstVersion > 1 && Previous.Byte is 0 or LinkByte;
+
+    /// <summary>The index of <see cref="LinkAt"/>; null for any other group.</summary>
+    public int? Link => Previous.Byte == LinkByte ? (int)Previous.Entry : null;
 
     /// <summary>Where the events begin in the record's body: <see cref="Count"/> times a <see cref="StoredEvent"/>.</summary>
     public int EventsStart { get; } = eventsStart;
@@ -34,6 +40,24 @@ internal readonly ref struct EventGroup(
     public bool HasExpired => Events.Length >= StoredEvent.LeastBytes && !Events[..StoredEvent.LeastBytes].ContainsAnyExcept((byte)0);
 
     public long LastVersion => FirstVersion + Count - 1;
+
+    /// <summary>The <see cref="Previous"/> of a follower whose record has lost groups: its index among the links of the commit.</summary>
+    public static Location LinkAt(int index) => new(default, (uint)index, LinkByte);
+
+    /// <summary>Where the stream's earlier events are, once this prepared group is committed.</summary>
+    /// <param name="links">The <see cref="JournalRecord.Previous"/> of the commit.</param>
+    /// <param name="index">The group's index in its record.</param>
+    /// <param name="groups">How many groups that record has.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
+    public Location PreviousBy(Location[] links, int index, int groups)
+    {
+        if (links.Length == groups)
+            return links[index];
+        if (links.Length == 0 || !IsFollower)
+            return Previous;
+        return Link is { } link and >= 0 && link < links.Length ? links[link]
+            : throw new DaybookException(ErrorCode.Corrupted, $"A commit links {links.Length} streams, but {groups} were prepared.");
+    }
 
     /// <summary>Writes the head of a group; the caller writes the events, then calls <see cref="End"/>.</summary>
     /// <returns>The place for <see cref="End"/>.</returns>

@@ -48,7 +48,7 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
         while (groups.Left > 0)
         {
             var group = groups.Next();
-            var head = Fill(group.Stream, group.FirstVersion - 1);
+            var head = Fill(group.Stream, group.FirstVersion - 1, mayLack: IsClaim(group));
             if (head.Version != group.FirstVersion - 1)
                 throw new DaybookException(ErrorCode.Corrupted,
                     $"A record has events of stream '{head.Name}' from version {group.FirstVersion}, but the preceding events end at " +
@@ -81,11 +81,12 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
     /// <param name="stream">The stream.</param>
     /// <param name="version">The version.</param>
     /// <param name="latest">A time that none of them is dated after, if the caller knows one.</param>
-    public StreamHead Fill(ReadOnlySpan<byte> stream, long version, long? latest = null)
+    /// <param name="mayLack">Whether this stream may lack events although nothing is truncated.</param>
+    public StreamHead Fill(ReadOnlySpan<byte> stream, long version, long? latest = null, bool mayLack = false)
     {
         var journal = journals[map.Of(stream).Value];
         var head = journal.State.Streams.GetOrAdd(stream);
-        while (IsTruncated && head.Version < version)
+        while ((IsTruncated || mayLack) && head.Version < version)
         {
             var count = (int)Math.Min(version - head.Version, MostMissing);
             var transaction = new TransactionId(journal.Partition, default, ++_number);
@@ -97,6 +98,13 @@ internal sealed class GroupRouting(TargetJournal[] journals, PartitionMap map)
             head.Advance(head.Version + count, journal.Resolve(transaction, at));
         }
         return head;
+    }
+
+    /// <summary>An unfinished removal may have erased the earlier events of a claim. It erases the others in the new book.</summary>
+    private static bool IsClaim(in EventGroup group)
+    {
+        var events = new RecordDecoder(group.Events);
+        return group is { FirstVersion: > 1, HasExpired: false } && AggregateEditor.IsClaim(StoredEvent.Read(ref events));
     }
 
     private bool IsGap((string Stream, long Version) need) =>

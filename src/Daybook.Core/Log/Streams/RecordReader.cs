@@ -145,7 +145,7 @@ internal sealed class RecordReader(JournalReader journal)
                 $"A transaction points to byte {at.Byte} of entry {entry.Entry}, where nothing was prepared.");
         if (record.IsRemoved)
             return [];
-        return previous.Length == 0 || previous.Length == record.Groups.Left
+        return previous.Length == 0 || previous.Length >= record.Groups.Left
             ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset, isLate ? at.Ledger : null, number)
             : throw new DaybookException(ErrorCode.Corrupted,
                 $"The commit of transaction {record.Transaction} links {previous.Length} streams, but {record.Groups.Left} were prepared.");
@@ -167,7 +167,7 @@ internal sealed class RecordReader(JournalReader journal)
             var group = groups.Next();
             var events = group.HasExpired ? default : body.Slice(group.EventsStart, group.Events.Length);
             slices[i] = new StreamSlice(RecordDecoder.StreamOf(group.Stream), group.FirstVersion, group.Count,
-                previous is [] ? group.Previous : previous[i], offset, metadata, events) { FirstIndex = count };
+                group.PreviousBy(previous, i, slices.Length), offset, metadata, events) { FirstIndex = count };
             count += group.Count;
         }
         var ranks = groups.RanksOf(count);

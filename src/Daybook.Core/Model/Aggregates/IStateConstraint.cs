@@ -20,6 +20,9 @@ internal sealed class DecisionDraft
             _locked[targets[i].Stream] = (targets[i].Model, states[i].State);
     }
 
+    /// <summary>How the book names claims. It does not change during a decision.</summary>
+    public required ClaimStage ClaimStage { get; init; }
+
     /// <summary>The aggregates that get events, with their states in the form in which they are kept.</summary>
     public List<(StreamId Stream, AggregateModel Model, object? Before, object? After)> Changes { get; } = [];
 

@@ -29,6 +29,9 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     /// <summary>The aggregates that are deleted. Only a process that owns a partition or stands in reads them.</summary>
     public Tombstones Tombstones { get; } = new();
 
+    /// <summary>How the claims of unique values are named.</summary>
+    public ClaimNaming Claims { get; } = new();
+
     /// <summary>Changes when this process learns that stored events were redacted or deleted.</summary>
     public int Removals => Volatile.Read(ref _removals);
 

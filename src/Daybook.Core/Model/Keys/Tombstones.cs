@@ -17,6 +17,8 @@ internal sealed class Tombstones
 
     public bool HasAny => _hasAny;
 
+    public IEnumerable<string> All => _streams.Keys;
+
     /// <summary>The detail of that rejection. It leaves the key out, because it may reach a client that must not see it.</summary>
     public static string Describe(StreamId stream) => $"The {stream.Category} was deleted, and its key cannot be used again.";
 

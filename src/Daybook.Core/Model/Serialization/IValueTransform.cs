@@ -13,11 +13,8 @@ internal interface IValueTransform
     /// <param name="stream">The stream that it is written to.</param>
     object Seal(object @event, StreamId stream);
 
-    /// <summary>Transforms the commands that a decision schedules in one stream, once its other events are sealed.</summary>
-    /// <param name="events">The events as they are written; changed in place.</param>
-    /// <param name="scheduled">The commands, each with the index of its event.</param>
-    /// <param name="stream">The stream.</param>
-    void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream);
+    /// <summary>Transforms the commands that an accepted decision schedules, once all its other events are sealed.</summary>
+    void SealCommands(in DecidedCommand decided, List<NewTimer> timers);
 
     /// <summary>Notes that an event was folded into a state with a <see cref="FoldDependency"/>.</summary>
     /// <param name="model">The model of the state.</param>
@@ -91,3 +88,10 @@ internal readonly ref struct DecidedCommand
     /// <summary>Their states before the decision.</summary>
     public required ReadOnlySpan<StreamState> States { get; init; }
 }
+
+/// <summary>A timer that a decision sets.</summary>
+/// <param name="Stream">The stream that holds it.</param>
+/// <param name="Events">The new events of that stream as they are written; changed in place.</param>
+/// <param name="Index">The index of its event.</param>
+/// <param name="Command">Its command.</param>
+internal readonly record struct NewTimer(StreamId Stream, ArraySegment<object> Events, int Index, object Command);

@@ -42,6 +42,10 @@ internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, Ke
     public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default) =>
         source.Store.EraseAsync(subject, at, cancellationToken);
 
+    public ValueTask DeleteAsync(
+        IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default) =>
+        source.Store.DeleteAsync(subjects, at, cancellationToken);
+
     public ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
         source.Store.ListAsync(after, cancellationToken);
 

@@ -15,7 +15,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     /// <summary>Tags and unique values need a few rounds after the last lookup.</summary>
     private const int MaxRounds = AggregateLookup.MaxSteps + 8;
 
-    private readonly DecisionPlan _plan = new(context.Model.ChecksFolds, context.Naming, context.Timers, context.Tombstones);
+    private readonly DecisionPlan _plan =
+        new(context.Model.ChecksFolds, context.Naming, context.Timers, context.Tombstones, context.Claims);
     private readonly AggregateLookup _lookup = new(context.Naming);
     private long _recorded;
     private long _crossing;
@@ -250,6 +251,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             Options = request.Options,
         };
         var transform = context.Model.Codec.Transform;
+        if (!decision.IsRejected && _plan.Timers.Count > 0)
+            transform.SealCommands(decided, _plan.Timers);
         if (request.Options.Receipt is { } receipt)
             request.SealedReceipt = transform.SealReceipt(decided, decision.IsRejected ? receipt with { Address = null } : receipt);
         var recorded = transform.SealOutcome(decided);

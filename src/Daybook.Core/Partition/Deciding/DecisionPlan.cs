@@ -18,17 +18,19 @@ internal sealed class DecisionPlan
     private readonly EventFolder _folder;
     private readonly IPendingTimers? _pending;
     private readonly Tombstones _tombstones;
+    private readonly ClaimNaming _claims;
     private AmbiguousTimers? _timers;
     private DecisionDraft? _draft;
     private bool _isConstrained;
     private bool _isWholeGuess;
 
-    public DecisionPlan(bool checksFolds, BookNaming naming, IPendingTimers? pending, Tombstones tombstones)
+    public DecisionPlan(bool checksFolds, BookNaming naming, IPendingTimers? pending, Tombstones tombstones, ClaimNaming claims)
     {
         _routing = new EventRouting(naming, Missing);
         _folder = new EventFolder(checksFolds);
         _pending = pending;
         _tombstones = tombstones;
+        _claims = claims;
     }
 
     /// <summary>The aggregates that the last decision needs and that were not locked.</summary>
@@ -45,6 +47,9 @@ internal sealed class DecisionPlan
 
     /// <inheritdoc cref="EventFolder.Unchanged"/>
     public List<StreamId> Unchanged => _folder.Unchanged;
+
+    /// <inheritdoc cref="EventFolder.Timers"/>
+    public List<NewTimer> Timers => _folder.Timers;
 
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
@@ -191,7 +196,7 @@ internal sealed class DecisionPlan
 
     private Rejection? ApplyConstraints(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
-        var draft = _draft = new DecisionDraft(targets, states);
+        var draft = _draft = new DecisionDraft(targets, states) { ClaimStage = _claims.Stage };
         foreach (var write in _writes)
             draft.Change(write.Stream, write.State);
         foreach (var constraint in _writes.Select(write => write.Model!.Constraint).Distinct())

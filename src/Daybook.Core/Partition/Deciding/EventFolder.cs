@@ -14,6 +14,9 @@ internal sealed class EventFolder(bool checks)
     /// <summary>The streams of the current command that get only timers, or events that their states do not take.</summary>
     public List<StreamId> Unchanged { get; } = [];
 
+    /// <summary>The timers of the current command whose commands are still to be sealed.</summary>
+    public List<NewTimer> Timers { get; } = [];
+
     /// <summary>Names the command whose events follow, and its time in UTC ticks; null for none.</summary>
     public void Begin(WriteRequest? request, long time)
     {
@@ -21,6 +24,7 @@ internal sealed class EventFolder(bool checks)
         _time = time;
         _metadata = null;
         Unchanged.Clear();
+        Timers.Clear();
     }
 
     /// <param name="target">The aggregate.</param>
@@ -33,7 +37,6 @@ internal sealed class EventFolder(bool checks)
         var isKnown = version == 0 || state is not null || mayBeDeleted;
         var isCreated = false;
         var isChanged = false;
-        List<(int Index, object Command)>? timers = null;
         for (var i = 0; i < events.Count; i++)
         {
             var context = new EventContext(target.Stream, new StreamVersion(version + i + 1), MetadataFor(target.Model, events[i])!);
@@ -43,7 +46,7 @@ internal sealed class EventFolder(bool checks)
             var isFolded = isKnown && Fold(target, ref state, events[i], emitted, context, isPrivate: state != before.State);
             isChanged |= isFolded && events[i] is not (ScheduledCommand or CancelledCommand);
             if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
-                (timers ??= []).Add((i, timer.Command));
+                Timers.Add(new(target.Stream, events, i, timer.Command));
             events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
             if (target.Model.Dependency is not null)
                 target.Model.Codec.Transform.Folded(target.Model, target.Stream, earlier, state, events[i]);
@@ -53,8 +56,6 @@ internal sealed class EventFolder(bool checks)
         }
         if (!isChanged)
             Unchanged.Add(target.Stream);
-        if (timers is not null)
-            target.Model.Codec.Transform.SealCommands(events, timers, target.Stream);
         return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
     }
 

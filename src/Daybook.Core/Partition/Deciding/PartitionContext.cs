@@ -40,6 +40,8 @@ internal sealed class PartitionContext
     /// <summary>Decides which streams may be used.</summary>
     public StreamGate Gate { get; init; } = StreamGate.Open;
 
+    public ClaimNaming Claims { get; init; } = new();
+
     /// <summary>The deleted aggregates of all partitions.</summary>
     public Tombstones Tombstones { get; init; } = new();
 

@@ -65,6 +65,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
         {
+            Claims = services.Models.Claims,
             Naming = services.Models.Naming ?? BookNaming.Exact, Gate = services.Gate, Timers = services.Features.Find<IPendingTimers>(),
             Tombstones = services.Tombstones,
         });

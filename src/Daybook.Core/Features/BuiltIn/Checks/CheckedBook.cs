@@ -58,9 +58,7 @@ internal sealed record CheckedBook(
         foreach (var partition in All)
         {
             // A restored book may end in the middle of transactions, whose events appear when they are resolved.
-            var doubts = await Partitions.QueryAsync(new InDoubtQuery(partition, false), cancellationToken).ConfigureAwait(false);
-            foreach (var open in doubts.Prepared)
-                await Partitions.ResolvedAsync(partition, open.Id, cancellationToken).ConfigureAwait(false);
+            await ResolvePreparedAsync(partition, cancellationToken).ConfigureAwait(false);
             var range = await Partitions.RecordedRangeAsync(partition, cancellationToken).ConfigureAwait(false);
             for (var next = range.Start; next < range.End;)
             {
@@ -71,6 +69,14 @@ internal sealed record CheckedBook(
                 Job.Heartbeat();
             }
         }
+    }
+
+    /// <summary>Waits for the transactions that a partition has prepared at this moment.</summary>
+    public async Task ResolvePreparedAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var doubts = await Partitions.QueryAsync(new InDoubtQuery(partition, false), cancellationToken).ConfigureAwait(false);
+        foreach (var open in doubts.Prepared)
+            await Partitions.ResolvedAsync(partition, open.Id, cancellationToken).ConfigureAwait(false);
     }
 
     private sealed class Heartbeats : IProgress<long>

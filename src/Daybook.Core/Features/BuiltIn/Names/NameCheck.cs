@@ -56,6 +56,7 @@ internal sealed partial class NameCheck(StoredBook storage, BookModel model, Sto
         _admitted = [.. Recorded.Admitted];
         _refusals.AddRange(new HiddenEvents(model.Codec.Registered, model.Shapes.Known).From(Consumers.Classes));
         await new NewMarks(this).CheckAsync(cancellationToken).ConfigureAwait(false);
+        MarkedMembers.Declare(this);
         if (TypeReflection.IsSupported && model.Shapes.HasTimers)
             await RenamedTimers.CheckAsync(this, cancellationToken).ConfigureAwait(false);
         await new RenamedReactions(this).CheckAsync(cancellationToken).ConfigureAwait(false);
@@ -72,7 +73,7 @@ internal sealed partial class NameCheck(StoredBook storage, BookModel model, Sto
     {
         if (!_admitted.IsSupersetOf(_declared) || _groups.Any(group => !group.Value.SequenceEqual(Recorded.NamesIn(group.Key))))
             await DeclaredNames.WriteAsync(storage, _declared, _groups, cancellationToken).ConfigureAwait(false);
-        foreach (var rule in model.Aggregates.SelectMany(aggregate => aggregate.Unique?.Rules ?? []))
+        foreach (var rule in UniqueProperties.RulesIn(model))
             rule.IsBackfilling = _unprotected.Contains(rule);
         Holds.ApplyTo(model);
         _warnings.ForEach(warning => LogRollback(logger, warning));
@@ -124,10 +125,14 @@ internal sealed partial class NameCheck(StoredBook storage, BookModel model, Sto
     }
 
     /// <summary>Whether the previous release may still be writing, as in a rolling deploy or when a plugin is replaced.</summary>
-    public async ValueTask<bool> IsRunningAsync(CancellationToken cancellationToken) => _isRunning ??=
-        await storage.ReadJournalsAsync(cancellationToken)
-            .AnyAsync(async (journal, token) => await storage.HolderOfAsync(journal.Partition, token).ConfigureAwait(false) is not null,
-                cancellationToken).ConfigureAwait(false);
+    public async ValueTask<bool> IsRunningAsync(CancellationToken cancellationToken) =>
+        _isRunning ??= await IsRunningAsync(storage, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Whether any partition of a book has an owner.</summary>
+    public static ValueTask<bool> IsRunningAsync(StoredBook book, CancellationToken cancellationToken) =>
+        book.ReadJournalsAsync(cancellationToken).AnyAsync(
+            async (journal, token) => await book.HolderOfAsync(journal.Partition, token).ConfigureAwait(false) is not null,
+            cancellationToken);
 
     private static string WithAcceptance(string name, string id, string finding) =>
         $"{finding} If this is intended, call AcceptShape(\"{name}\", \"{id}\") on the builder.";

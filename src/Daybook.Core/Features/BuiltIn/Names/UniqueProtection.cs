@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Jobs;
 
@@ -9,6 +10,8 @@ namespace Daybook.Core.Features;
 /// </summary>
 internal static class UniqueProtection
 {
+    private const string GroupPrefix = "unique/";
+
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Finds the properties that need their first backfill. A release without a property drops its protection.</summary>
@@ -65,7 +68,17 @@ internal static class UniqueProtection
             rule.IsBackfilling = false;
     }
 
-    private static string GroupOf(AggregateModel aggregate) => $"unique/{aggregate.Category}";
+    /// <summary>Ends the protection of the aggregates that a model lacks, such as those of a plugin that is not loaded.</summary>
+    public static async Task DropOthersAsync(StoredBook storage, BookModel model, CancellationToken cancellationToken)
+    {
+        var recorded = await DeclaredNames.ReadAsync(storage, cancellationToken).ConfigureAwait(false);
+        var others = recorded.Groups.Keys.Where(group => group.StartsWith(GroupPrefix, StringComparison.Ordinal))
+            .Except(model.Aggregates.Select(GroupOf)).ToDictionary(group => group, _ => Array.Empty<string>());
+        if (others.Count > 0)
+            await DeclaredNames.WriteAsync(storage, [], others, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static string GroupOf(AggregateModel aggregate) => GroupPrefix + aggregate.Category;
 
     /// <summary>A release that is still running may create aggregates without claims, unless it lacks the category.</summary>
     private static async ValueTask<bool> HasNothingToFillAsync(

@@ -19,6 +19,7 @@ internal sealed class DeletionFeature : BookFeature, IModelFeature
     {
         var host = book.Removals.Host;
         parts.Arriving.Add(token => new TombstoneRecords(host.Storage.Value!.Coordinator).RefreshAsync(host.Services.Tombstones, token));
+        parts.Places.Add(new UnusedKeys(book));
         book.Removals.Kinds.Add(
             DeletionPlan.Kind, (order, context) => new AggregateRemoval(order, DeletionPlan.Parse(order.Content), context));
     }

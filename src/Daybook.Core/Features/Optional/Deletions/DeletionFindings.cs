@@ -24,14 +24,14 @@ internal sealed class DeletionFindings(Dictionary<TraceKey, long> found, TenantS
     private IEnumerable<string> Remains(string[] streams)
     {
         if (streams.Any(stream => model.AggregateOf(new StreamId(stream))?.HoldsPersonalData == true))
-            yield return "The keys of personal data stay, so earlier backups can be read. Forget each subject to erase its key.";
+            yield return "A key of personal data stays unless its subject is a deleted aggregate, and no other event needs it. Forget " +
+                "any other subject to make its data unreadable in earlier backups.";
         foreach (var key in Of(TraceKind.Copy).Where(key => key.Holder.Length == 0))
             yield return string.Create(CultureInfo.InvariantCulture, $"Further streams keep {found[key]} events of {Local(key.Stream)}.");
         if (Of(TraceKind.Copy).Any())
             yield return "Readers, projections and dead letters still get the events that other aggregates keep.";
-        foreach (var key in Of(TraceKind.Claim))
-            yield return $"A unique value of {Local(key.Stream)} becomes free. Its claim keeps its name"
-                + (key.Holder.Length == 0 ? "." : $", {Local(key.Holder)}.");
+        foreach (var stream in Of(TraceKind.Claim).Select(key => key.Stream).Distinct())
+            yield return $"The unique values of {Local(stream)} become free. Their claims stay, and can confirm a guess of a value.";
         if (Of(TraceKind.SharedCommand).Any())
             yield return "Other aggregates keep their side of shared commands, with its metadata.";
         if (Of(TraceKind.Truncation).Any())

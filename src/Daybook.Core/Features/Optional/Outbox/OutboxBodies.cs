@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
@@ -46,7 +45,7 @@ internal static class OutboxBodies
         {
             try
             {
-                return entry with { Body = values.SealTimer(request.Command!, entry.Body, request.First.Stream, FrozenSet<string>.Empty) };
+                return entry with { Body = values.SealTimer(request.Command!, entry.Body, request.First.Stream, static _ => null) };
             }
             catch (LoadNeededException needed)
             {

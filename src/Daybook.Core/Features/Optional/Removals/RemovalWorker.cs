@@ -54,6 +54,9 @@ internal sealed partial class RemovalWorker
     /// <summary>Creates what an order removes from a partition, by the order's kind.</summary>
     public Dictionary<string, Func<RemovalOrder, RemovalContext, Removal>> Kinds { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The kinds of orders that concern only the journals, and no <see cref="IDataPlace"/>.</summary>
+    public HashSet<string> JournalKinds { get; } = new(StringComparer.Ordinal);
+
     public RemovalHost Host => _host;
 
     /// <summary>Why an order makes no progress here; null if none has failed.</summary>

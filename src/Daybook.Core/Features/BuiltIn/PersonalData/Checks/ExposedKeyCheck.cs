@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Core.Features;
 
 /// <summary>Refuses a personal member that is also the key of an aggregate. A book that has such streams already must keep opening, so it
-/// only gets a warning, as does an indirect mark.</summary>
+/// only gets a warning.</summary>
 internal static partial class ExposedKeyCheck
 {
     public static async ValueTask RunAsync(BookModel model, StoredStreams streams, ILogger logger, CancellationToken cancellationToken)
@@ -14,7 +14,7 @@ internal static partial class ExposedKeyCheck
         foreach (var exposed in model.Codec.Personal.Exposed)
         {
             LogExposed(logger, exposed.Member);
-            if (exposed.IsDirect && await streams.AreEmptyAsync(exposed.Categories, cancellationToken).ConfigureAwait(false))
+            if (await streams.AreEmptyAsync(exposed.Categories, cancellationToken).ConfigureAwait(false))
                 mistakes.Add(
                     $"[PersonalData] cannot protect '{exposed.Member}': it is the key of an aggregate, and stream names are not " +
                     "encrypted. Use an id that reveals nothing about the person, and use [Unique] to keep the value unique. Or " +

@@ -33,7 +33,7 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
             [.. model.EventTypes.Select(e => Checked(e.Value, directOnly => EventOf(e.Value, e.Key, directOnly))).OfType<PersonalType>()];
         return new PersonalEvents(codec, events, keys)
         {
-            Values = CanProtectValues() ? ValuesOf(model.Bindings, events.Length > 0) : null,
+            Values = CanProtectValues() ? ValuesOf(model.Bindings, events) : null,
             Exposed = PersonalKeys.In(events.Select(type => type.Type), model.Bindings),
         };
     }
@@ -81,16 +81,17 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
     }
 
     /// <returns>Null for a book that has no personal data.</returns>
-    private PersonalValues? ValuesOf(IReadOnlyCollection<CommandBinding> commands, bool hasPersonalEvents)
+    private PersonalValues? ValuesOf(IReadOnlyCollection<CommandBinding> commands, PersonalType[] events)
     {
         var prepared = commands.Where(command => command.Preparation is not null)
             .ToDictionary(command => command.CommandType, command => command.Preparation!.GenericTypeArguments[1]);
         Type[] returned = [.. commands.Select(command => command.Result?.Type).OfType<Type>().Union(prepared.Values)];
         var types = commands.Select(command => command.CommandType).Union(returned).Select(ValueOf).OfType<PersonalType>().ToArray();
         var wholes = returned.Where(IsWhole).Select(type => type.ToString()).ToHashSet(StringComparer.Ordinal);
-        if (!hasPersonalEvents && types.Length == 0 && wholes.Count == 0)
+        if (events.Length == 0 && types.Length == 0 && wholes.Count == 0)
             return null;
-        var timers = commands.Select(command => WithTexts(command, Array.Find(types, one => one.Type == command.CommandType)))
+        var personal = events.SelectMany(ObjectsIn).ToHashSet();
+        var timers = commands.Select(command => WithTexts(command, Array.Find(types, one => one.Type == command.CommandType), personal))
             .Where(type => type.Members.Length > 0).ToDictionary(type => type.Type);
         var free = returned.Where(type => NestedMarks.HasFreeNames(type, Json)).Select(type => type.ToString())
             .ToHashSet(StringComparer.Ordinal);
@@ -109,17 +110,27 @@ internal sealed class PersonalCompiler(BookModelBuilder model, EventCodec codec,
         Json.ContractOf(type) is { Kind: not JsonTypeInfoKind.Object } or { PolymorphismOptions: not null }
         && NestedMarks.AreIn(type, Json);
 
-    /// <summary>Adds the unmarked text members of a command, except those that name an aggregate or a subject.</summary>
-    private PersonalType WithTexts(CommandBinding command, PersonalType? marked)
+    /// <summary>The types of an event's marked members that have members themselves, such as an address.</summary>
+    private IEnumerable<Type> ObjectsIn(PersonalType type) =>
+        from stored in Json.GetTypeInfo(type.Type).Properties
+        where Array.Exists(type.Members, member => member.Name == stored.Name)
+            && Json.ContractOf(stored.PropertyType) is { Kind: not JsonTypeInfoKind.None }
+        select stored.PropertyType;
+
+    /// <summary>Adds the unmarked members of a command that hold text or have one of the personal types, except those that name an
+    /// aggregate or a subject.</summary>
+    private PersonalType WithTexts(CommandBinding command, PersonalType? marked, HashSet<Type> personal)
     {
-        var type = marked ?? new PersonalType(command.CommandType, PersonalValues.Name, [], [null]);
+        var type = marked ?? new PersonalType(command.CommandType, PersonalValues.Name, [], [null]) { Reserved = codec.Reserved };
         if (Json.ContractOf(type.Type) is not { Kind: JsonTypeInfoKind.Object } info)
             return type;
         var names = PropertyMarks.In<DataSubjectAttribute>(type.Type).Select(mark => mark.Property.Name).Concat(command.KeyProperties)
             .ToHashSet(StringComparer.Ordinal);
         var texts =
             from property in type.Type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            where property.PropertyType == typeof(string) && !names.Contains(property.Name)
+            let declared = property.PropertyType
+            where (declared == typeof(string) || declared.IsAssignableTo(typeof(IEnumerable<string>)) || personal.Contains(declared))
+                && !names.Contains(property.Name)
             let stored = StoredAs(property, info)
             where stored is not null && !Array.Exists(type.Members, member => member.Name == stored.Name)
             select Types.MemberOf(stored, null, 0);

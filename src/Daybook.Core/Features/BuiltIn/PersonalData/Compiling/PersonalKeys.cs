@@ -13,20 +13,16 @@ internal static class PersonalKeys
     public static ExposedMember[] In(IEnumerable<Type> events, IEnumerable<CommandBinding> commands) =>
         [.. events.SelectMany(OfEvent), .. commands.SelectMany(OfCommand)];
 
-    public static IEnumerable<ExposedMember> OfEvent(Type type) => OfEvent(type, directOnly: true)
-        .Concat(OfEvent(type, directOnly: false)).DistinctBy(exposed => (exposed.Member, exposed.Categories[0]));
-
-    private static IEnumerable<ExposedMember> OfEvent(Type type, bool directOnly) =>
-        from personal in PropertyMarks.In<PersonalDataAttribute>(type, directOnly)
+    public static IEnumerable<ExposedMember> OfEvent(Type type) =>
+        from personal in PropertyMarks.In<PersonalDataAttribute>(type)
         let name = personal.Property.Name
-        from tag in PropertyMarks.In<TagAttribute>(type, directOnly).Where(tagged => tagged.Property.Name == name)
+        from tag in PropertyMarks.In<TagAttribute>(type).Where(tagged => tagged.Property.Name == name)
             .SelectMany(tagged => tagged.Marks)
             .Concat(type.GetCustomAttributes<TagAttribute>().Where(joined => joined.Properties.Contains(name)))
-        select new ExposedMember($"{type}.{name}", [tag.Category ?? AggregateModel.KebabCase(name)], directOnly);
+        select new ExposedMember($"{type}.{name}", [tag.Category ?? AggregateModel.KebabCase(name)]);
 
     private static IEnumerable<ExposedMember> OfCommand(CommandBinding command) =>
         from personal in PropertyMarks.In<PersonalDataAttribute>(command.CommandType)
         where command.KeyProperties.Contains(personal.Property.Name)
-        select new ExposedMember($"{command.CommandType}.{personal.Property.Name}", [.. command.Aggregates.Select(one => one.Category)],
-            PropertyMarks.Direct<PersonalDataAttribute>(personal.Property).Any());
+        select new ExposedMember($"{command.CommandType}.{personal.Property.Name}", [.. command.Aggregates.Select(one => one.Category)]);
 }

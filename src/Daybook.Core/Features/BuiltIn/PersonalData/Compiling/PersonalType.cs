@@ -37,8 +37,7 @@ internal sealed record PersonalType(Type Type, string Name, PersonalMember[] Mem
 /// <summary>A member that is marked as personal, and is stored in the names of streams.</summary>
 /// <param name="Member">Its type and name.</param>
 /// <param name="Categories">The categories that these streams may have.</param>
-/// <param name="IsDirect">Whether its marks are direct.</param>
-internal sealed record ExposedMember(string Member, string[] Categories, bool IsDirect);
+internal sealed record ExposedMember(string Member, string[] Categories);
 
 /// <summary>A member that is personal.</summary>
 /// <param name="Name">Its name in JSON.</param>

@@ -31,21 +31,16 @@ public interface ISubjectKeyStore
     ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Durably deletes the given people's encryption keys and identifiers when their tenant is deleted. The default implementation erases
-    /// only the keys.
+    /// Deletes the given people's encryption keys and identifiers from all of the store's files, when their tenant is deleted. The change
+    /// is durable when the call completes.
     /// </summary>
     /// <remarks>
-    /// A forgotten subject keeps its place in <see cref="ForgottenAsync"/>, as <c>daybook.keys/removed-</c> and its number. The default
-    /// erases the keys one by one, and so keeps the names.
+    /// A forgotten subject keeps its place in <see cref="ForgottenAsync"/>, as <c>daybook.keys/removed-</c> and its number, from 1.
     /// </remarks>
     /// <param name="subjects">The subjects. Those that the store does not have are ignored.</param>
     /// <param name="at">When the tenant was deleted.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    async ValueTask DeleteAsync(IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default)
-    {
-        foreach (var key in await FindAsync(subjects, cancellationToken).ConfigureAwait(false))
-            await EraseAsync(key.Subject, at, cancellationToken).ConfigureAwait(false);
-    }
+    ValueTask DeleteAsync(IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Returns one page of the stored encryption keys, ordered by the identifier of the person that each belongs to. Erased keys are

@@ -11,8 +11,8 @@ public static class SubjectKeyCopies
     /// </summary>
     /// <remarks>
     /// Keys are copied as they are stored. A subject that is forgotten in either store is forgotten in the target. Both stores may be in
-    /// use; keys that are created during the call may be left for the next call. The target keeps its keys of a deleted tenant, which may
-    /// have moved to the book of that store.
+    /// use; keys that are created during the call may be left for the next call. The keys of a deleted tenant are deleted in the
+    /// target too, unless it has keys of another book, or the tool has moved the tenant there.
     /// </remarks>
     /// <param name="from">The source.</param>
     /// <param name="to">The target.</param>
@@ -40,16 +40,41 @@ public static class SubjectKeyCopies
                 dropped += await CopyAsync(chosen.FindAll(key => key.ForgottenAt is null), to, cancellationToken).ConfigureAwait(false);
             count += chosen.Count(key => !SubjectKeyRing.IsOwn(key.Subject));
         }
+        var deleted = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
         for (var done = 0; await from.ForgottenAsync(done,
             cancellationToken).ConfigureAwait(false) is { Count: > 0 } forgotten; done += forgotten.Count)
         {
             foreach (var key in forgotten.Where(key => includes(key.Subject)))
             {
+                if (TenantSubjects.MarkedBy(key.Subject).Tenant is { } tenant)
+                    deleted[tenant] = key.ForgottenAt!.Value;
                 if (!key.Subject.StartsWith(SubjectKey.DeletedPrefix, StringComparison.Ordinal)) // each store numbers its own
                     await to.EraseAsync(key.Subject, key.ForgottenAt!.Value, cancellationToken).ConfigureAwait(false);
             }
         }
+        if (deleted.Count > 0)
+            await DeletedTenantKeys.DeleteAsync(from, to, deleted, cancellationToken).ConfigureAwait(false);
         return (count, dropped);
+    }
+
+    /// <summary>Copies keys into the store of another book. If all belong to one tenant, that store notes the move, so that a later copy
+    /// does not delete them.</summary>
+    /// <inheritdoc cref="CopySomeAsync" path="/returns"/>
+    internal static async ValueTask<(int Subjects, int Dropped)> MoveSomeAsync(
+        ISubjectKeyStore from, ISubjectKeyStore to, Func<string, bool> includes, DateTimeOffset at, CancellationToken cancellationToken)
+    {
+        var tenants = new HashSet<string?>(StringComparer.Ordinal);
+        var copied = await CopySomeAsync(from, to, Note, cancellationToken).ConfigureAwait(false);
+        if (tenants.ToArray() is [{ } moved])
+            await DeletedTenantKeys.NoteMovedAsync(to, moved, at, cancellationToken).ConfigureAwait(false);
+        return copied;
+
+        bool Note(string subject)
+        {
+            if (includes(subject) && !SubjectKeyRing.IsOwn(subject))
+                tenants.Add(DeletedTenantKeys.TenantOf(subject));
+            return includes(subject);
+        }
     }
 
     /// <returns>How many of the subjects are forgotten in the target.</returns>

@@ -53,19 +53,19 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
         return encoded with { Data = _cipher.Seal(personal, value, encoded.Data, stream) };
     }
 
-    /// <remarks>The other events show whom the commands are about, and which text is personal.</remarks>
-    public void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream)
+    /// <remarks>The other events of a timer's stream show whom its marked members are about.</remarks>
+    public void SealCommands(in DecidedCommand decided, List<NewTimer> timers)
     {
-        if (Values is null)
+        if (Values is null || !timers.Exists(timer => Values.Commands.ContainsKey(timer.Command.GetType())))
             return;
-        var personal = PersonalOutcomes.SealedEvents(events).ToArray();
-        var subject = PersonalOutcomes.SubjectOf(personal, stream);
-        var texts = personal.SelectMany(TextsOf).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var (index, command) in scheduled)
+        var texts = new TimerTexts(this, codec.Serializer, decided);
+        foreach (var timer in timers)
         {
-            var stored = (CommandScheduled)codec.Open((EventData)events[index]);
-            if (Values.SealTimer(command, stored.Body, subject, texts) is var body && body != stored.Body)
-                events[index] = codec.Encode(stored with { Body = body });
+            var events = timer.Events;
+            var subject = PersonalOutcomes.SubjectOf(PersonalOutcomes.SealedEvents(events), timer.Stream);
+            var stored = (CommandScheduled)codec.Open((EventData)events[timer.Index]);
+            if (Values.SealTimer(timer.Command, stored.Body, subject, texts.SubjectOf) is var body && body != stored.Body)
+                events[timer.Index] = codec.Encode(stored with { Body = body });
         }
     }
 
@@ -112,12 +112,14 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
     /// <summary>The text in the encrypted members of an event, as far as their keys are loaded.</summary>
     public IEnumerable<string> TextsOf(EventData stored) => TextsOf(stored, withNumbers: false);
 
+    /// <summary>The same for the members about one subject.</summary>
+    public List<string> TextsOf(SealedPart part, bool withNumbers) =>
+        keys?.Find(part.Subject) is { Key.IsEmpty: false } key && part.TryDecrypt(key) is { } members
+            ? JsonTexts.In([(byte)'{', .. members, (byte)'}'], withNumbers)
+            : [];
+
     private IEnumerable<string> TextsOf(EventData stored, bool withNumbers) =>
-        from part in SealedPart.In(stored.Type, stored.Data.Span)
-        let members = keys?.Find(part.Subject) is { Key.IsEmpty: false } key ? part.TryDecrypt(key) : null
-        where members is not null
-        from text in JsonTexts.In([(byte)'{', .. members, (byte)'}'], withNumbers)
-        select text;
+        SealedPart.In(stored.Type, stored.Data.Span).SelectMany(part => TextsOf(part, withNumbers));
 
     public string Redact(RecordedEvent? recorded, string text)
     {

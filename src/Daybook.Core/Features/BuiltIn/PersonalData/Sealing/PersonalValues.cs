@@ -53,17 +53,28 @@ internal sealed class PersonalValues(
     /// <exception cref="KeysNeededException">A key is not loaded.</exception>
     public byte[] Seal(object value, ReadOnlyMemory<byte> json, StreamId subject) => Seal(_types[value.GetType()], value, json, subject);
 
-    /// <summary>The same for the command of a timer. A member without a mark is encrypted too if it is one of the personal texts.</summary>
+    /// <summary>The same for the command of a timer.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="json">The command as the serializer wrote it.</param>
+    /// <param name="subject">Whom its marked members are about if it has no <see cref="DataSubjectAttribute"/>.</param>
+    /// <param name="subjectOf">Returns whom the value of an unmarked member may be about; null for nobody.</param>
     /// <exception cref="KeysNeededException">A key is not loaded.</exception>
-    public byte[] SealTimer(object command, byte[] json, StreamId subject, IReadOnlySet<string> personal)
+    public byte[] SealTimer(object command, byte[] json, StreamId subject, Func<JsonElement, string?> subjectOf)
     {
-        if (!Commands.TryGetValue(command.GetType(), out var type) || (personal.Count == 0 && !Has(type.Type)))
+        if (!Commands.TryGetValue(command.GetType(), out var type))
             return json;
-        var (marked, body) = (_types.GetValueOrDefault(type.Type)?.Members ?? [], JsonElement.Parse(json));
-        var members = Array.FindAll(type.Members, member => marked.Contains(member)
-            || (body.TryGetProperty(member.Name, out var value) && value.ValueKind == JsonValueKind.String
-                && personal.Contains(value.GetString()!)));
-        return members.Length == 0 ? json : Seal(type with { Members = members }, command, json, subject);
+        var body = JsonElement.Parse(json);
+        var members = _types.GetValueOrDefault(type.Type)?.Members.ToList() ?? [];
+        var subjects = type.Subjects.ToList();
+        foreach (var member in type.Members.Except(members).ToList())
+        {
+            if (!body.TryGetProperty(member.Name, out var value) || subjectOf(value) is not { } stored)
+                continue;
+            var local = type.Reserved.ScopeOf(subject).Local(new StreamId(stored)).Value;
+            members.Add(member with { Subject = subjects.Count });
+            subjects.Add(_ => local);
+        }
+        return members.Count == 0 ? json : Seal(type with { Members = [.. members], Subjects = [.. subjects] }, command, json, subject);
     }
 
     /// <summary>Encrypts a whole value.</summary>

@@ -22,7 +22,7 @@ internal static class SeenTexts
     }
 
     /// <summary>A state has no marks, so all its text counts, except its key.</summary>
-    private static List<string> InState(IEventSerializer serializer, Target target, object kept)
+    public static List<string> InState(IEventSerializer serializer, Target target, object kept)
     {
         try
         {

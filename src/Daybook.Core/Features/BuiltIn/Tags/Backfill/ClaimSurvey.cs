@@ -11,13 +11,13 @@ internal sealed class ClaimSurvey(CheckedBook book, AggregateModel aggregate)
 
     /// <summary>The claim of an aggregate's value. It loads the key of the hash if that is needed.</summary>
     public static async ValueTask<StreamId> ClaimOfAsync(
-        AggregateModel aggregate, UniqueRule rule, StreamId stream, string value, CancellationToken cancellationToken)
+        CheckedBook book, AggregateModel aggregate, UniqueRule rule, StreamId stream, string value, CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
-                return rule.ClaimOf(aggregate, value, rule.ScopeOf(stream)).Stream;
+                return rule.ClaimOf(aggregate, value, rule.ScopeOf(stream), book.Models.Claims.Stage).Stream;
             }
             catch (LoadNeededException needed)
             {
@@ -55,7 +55,7 @@ internal sealed class ClaimSurvey(CheckedBook book, AggregateModel aggregate)
         {
             if (values[rule] is not { } value)
                 continue;
-            var claim = await ClaimOfAsync(aggregate, _rules[rule], stream, value, cancellationToken).ConfigureAwait(false);
+            var claim = await ClaimOfAsync(book, aggregate, _rules[rule], stream, value, cancellationToken).ConfigureAwait(false);
             claims.Add((claim, stream.Value));
         }
         var wanted = claims.Select(each => (each.Claim, JournalFold.Latest)).Distinct();

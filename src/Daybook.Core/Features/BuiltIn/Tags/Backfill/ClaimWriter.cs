@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Daybook.Core.Model;
 using Daybook.Core.Modeling;
 using Daybook.Core.Partition;
+using Daybook.Jobs;
 
 namespace Daybook.Core.Features;
 
@@ -34,9 +35,28 @@ internal sealed class ClaimWriter(CheckedBook book, BookModel model, AggregateMo
         var byClaim = _duplicates.OrderBy(each => each.Duplicate).ToLookup(each => (each.Rule, each.Claim), each => each.Duplicate);
         _duplicates.Clear();
         foreach (var some in byClaim.Chunk(AtOnce))
-            await Task.WhenAll(some.Select(same => LinkAsync(same.Key.Rule, same.Key.Claim, [.. same], cancellationToken)))
-                .ConfigureAwait(false);
+        {
+            var linking = some.Select(same =>
+                LinkAsync(same.Key.Rule, same.Key.Rule.NextLinkOf(same.Key.Claim).Stream, [.. same], cancellationToken));
+            await Task.WhenAll(linking).ConfigureAwait(false);
+        }
         return conflicts;
+    }
+
+    /// <summary>Gives aggregates whose states cannot be read a hashed claim for each plain one that names them.</summary>
+    public async Task CopyPlainAsync(IReadOnlySet<StreamId> owners, CancellationToken cancellationToken)
+    {
+        foreach (var rule in aggregate.Unique!.Rules)
+        {
+            var claims = book.StreamsAsync(rule.Claims.Category, cancellationToken).Where(rule.IsPlain);
+            await foreach (var plain in claims.ConfigureAwait(false))
+            {
+                var (_, state) = await book.Partitions.ReadStateAsync(plain, rule.Claims, null, cancellationToken).ConfigureAwait(false);
+                if (state is UniqueValue { Owner: { } owner } && owners.Contains(new StreamId(owner)))
+                    await LinkAsync(rule, rule.HashedClaimOf(plain).Stream, [new StreamId(owner)], cancellationToken).ConfigureAwait(false);
+                Job.Heartbeat();
+            }
+        }
     }
 
     private async Task<List<UniqueConflict>> FillAsync(StreamId stream, string?[]? values, CancellationToken cancellationToken)
@@ -60,7 +80,7 @@ internal sealed class ClaimWriter(CheckedBook book, BookModel model, AggregateMo
             var (value, conflict) = known is null ? await ValueAsync(rule, stream, cancellationToken).ConfigureAwait(false) : (known, null);
             if (value is null)
                 return conflict;
-            var claim = await ClaimSurvey.ClaimOfAsync(aggregate, rule, stream, value, cancellationToken).ConfigureAwait(false);
+            var claim = await ClaimSurvey.ClaimOfAsync(book, aggregate, rule, stream, value, cancellationToken).ConfigureAwait(false);
             var (version, state) = await book.Partitions.ReadStateAsync(claim, rule.Claims, null, cancellationToken).ConfigureAwait(false);
             var owner = ((UniqueValue?)state)?.Owner is { } name ? new StreamId(name) : (StreamId?)null;
             if (owner == stream)
@@ -82,9 +102,9 @@ internal sealed class ClaimWriter(CheckedBook book, BookModel model, AggregateMo
     }
 
     /// <summary>Adds the duplicates of a value to its claim's chain, so that it stays taken when the claim's owner gives it up.</summary>
-    private async Task LinkAsync(UniqueRule rule, StreamId claim, List<StreamId> duplicates, CancellationToken cancellationToken)
+    private async Task LinkAsync(UniqueRule rule, StreamId first, List<StreamId> duplicates, CancellationToken cancellationToken)
     {
-        for (var link = rule.NextLinkOf(claim).Stream; duplicates.Count > 0;)
+        for (var link = first; duplicates.Count > 0;)
         {
             var (version, state) = await book.Partitions.ReadStateAsync(link, rule.Claims, null, cancellationToken).ConfigureAwait(false);
             if (state is UniqueValue taken)

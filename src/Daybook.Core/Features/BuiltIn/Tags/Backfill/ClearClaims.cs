@@ -3,8 +3,8 @@ using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Finds the claims that are named by a personal value itself. 0.1.0 wrote those, and so does a release that does not mark the
-/// data yet. Forgetting the person does not change them.</summary>
+/// <summary>Finds the claims that are named by a personal value itself. 0.1.0 wrote those, and so did releases that did not mark the
+/// data yet. They stay until the book is at level 0.7.0.</summary>
 internal static class ClearClaims
 {
     /// <summary>The events by which aggregates took such claims.</summary>
@@ -16,7 +16,7 @@ internal static class ClearClaims
             .SelectMany(aggregate => aggregate!.Unique?.Rules ?? []);
         foreach (var rule in rules)
         {
-            var clear = book.StreamsAsync(rule.Claims.Category, cancellationToken).Where(claim => !rule.IsHashed(claim));
+            var clear = book.StreamsAsync(rule.Claims.Category, cancellationToken).Where(rule.IsPlain);
             await foreach (var e in clear.SelectMany(claim => book.Partitions.KeptEventsAsync(claim, cancellationToken))
                 .ConfigureAwait(false))
             {

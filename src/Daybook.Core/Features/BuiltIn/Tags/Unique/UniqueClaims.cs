@@ -49,9 +49,9 @@ internal sealed class UniqueClaims(DecisionDraft draft)
             if (value is not null && rule.FlawOf(value, scope) is { } flaw)
                 throw new DaybookException(ErrorCode.InvalidArgument, flaw);
             if (old is not null && rule.FlawOf(old, scope) is null)
-                _changes.Add(new Change(rule, model, by, old, rule.ClaimOf(model, old, scope), IsTaken: false));
+                _changes.Add(new Change(rule, model, by, old, rule.ClaimOf(model, old, scope, draft.ClaimStage), IsTaken: false));
             if (value is not null)
-                _changes.Add(new Change(rule, model, by, value, rule.ClaimOf(model, value, scope), IsTaken: true));
+                _changes.Add(new Change(rule, model, by, value, rule.ClaimOf(model, value, scope, draft.ClaimStage), IsTaken: true));
         }
     }
 
@@ -69,9 +69,11 @@ internal sealed class UniqueClaims(DecisionDraft draft)
         foreach (var change in changes.Where(change => change.IsTaken))
         {
             Check(change, claim, state);
-            // 0.1.0 named all claims by their value, and so does a release that does not mark the data as personal.
-            if (change.Model.HoldsPersonalData && change.Rule.ClearClaimOf(change.Value, change.Rule.ScopeOf(claim.Stream)) is var clear)
-                Check(change, clear, Consult(clear));
+            foreach (var other in change.Rule.UnkeyedClaimsOf(change.Value, change.Rule.ScopeOf(claim.Stream), draft.ClaimStage))
+            {
+                if (other.Stream != claim.Stream)
+                    Check(change, other, Consult(other));
+            }
             events.Add(Taken(claim, change.By));
             state = new UniqueValue(change.By);
         }

@@ -9,6 +9,8 @@ internal sealed class UniqueProperties(UniqueRule[] rules) : IStateConstraint
     /// <summary>One for each property.</summary>
     public UniqueRule[] Rules => rules;
 
+    public static IEnumerable<UniqueRule> RulesIn(BookModel model) => model.Aggregates.SelectMany(each => each.Unique?.Rules ?? []);
+
     /// <summary>Properties of one name in several derived types share their values.</summary>
     public static UniqueProperties Of(Type state, IEnumerable<UniqueProperty> marked) =>
         new([.. marked.GroupBy(property => property.Name).Select(same => RuleOf(state, [.. same]))]);

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
@@ -69,29 +67,44 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
         return null;
     }
 
-    /// <summary>The claim of a valid value. If the aggregate holds personal data, it is named by a keyed hash of the value.</summary>
+    /// <summary>The claim that a valid value gets. If the aggregate holds personal data, its hash is keyed.</summary>
     /// <exception cref="DaybookException">The key of the hash is not loaded.</exception>
-    public Target ClaimOf(AggregateModel aggregate, string value, TenantScope scope) => ClearClaimOf(
-        aggregate.HoldsPersonalData ? $"#{aggregate.Codec.Personal.Keys!.HashOf($"{claims.Category}/{scope.Prefix}{value}")}" : value,
-        scope);
+    public Target ClaimOf(AggregateModel aggregate, string value, TenantScope scope, ClaimStage stage) => aggregate.HoldsPersonalData
+        ? Named(ClaimNames.Keyed + aggregate.Codec.Personal.Keys!.HashOf($"{claims.Category}/{scope.Prefix}{value}"), scope)
+        : stage == ClaimStage.Plain ? Named(value, scope) : HashedClaimOf(Named(value, scope).Stream);
 
-    /// <summary>Whether a claim is named by a hash.</summary>
-    public bool IsHashed(StreamId claim) =>
-        claim.Value[(claims.Category.Length + 1 + ScopeOf(claim).Prefix.Length)..] is ['#', .. { Length: 32 } hash]
-        && hash.All(char.IsAsciiHexDigitLower);
+    /// <summary>The claims that a value may have without a key: from another stage, or a release that did not mark it as personal.
+    /// </summary>
+    public Target[] UnkeyedClaimsOf(string value, TenantScope scope, ClaimStage stage)
+    {
+        var plain = Named(value, scope);
+        return stage == ClaimStage.Hashed ? [HashedClaimOf(plain.Stream)] : [plain, HashedClaimOf(plain.Stream)];
+    }
 
-    /// <summary>The claim that is named by the value itself.</summary>
-    public Target ClearClaimOf(string value, TenantScope scope) =>
-        new Target(StreamId.For(claims.Category, value), claims, Required: false).In(scope);
+    /// <summary>The claim that replaces a plain one.</summary>
+    public Target HashedClaimOf(StreamId plain) => Named(ClaimNames.Hashed + ClaimNames.HashOf(plain), ScopeOf(plain));
+
+    /// <summary>Whether a claim is named by the value itself.</summary>
+    public bool IsPlain(StreamId claim) => MarkOf(claim) is null;
 
     /// <summary>
     /// The next link in a claim's chain. A backfill that finds several aggregates with one value notes each further one in such a link. Its
-    /// name is derived from the previous one, so it is as secret as that, and is marked as hashed only if that is.
+    /// name is derived from the previous one, so it is as secret as that. A hashed claim has the chain of the plain one that it replaces.
     /// </summary>
-    public Target NextLinkOf(StreamId claim) => ClearClaimOf(
-        (IsHashed(claim) ? "#" : "~") + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(claim.Value)), 0, 16),
+    public Target NextLinkOf(StreamId claim) => Named(
+        MarkOf(claim) switch
+        {
+            ClaimNames.Hashed => ClaimNames.Link + claim.Value[^ClaimNames.Digits..],
+            ClaimNames.Keyed => ClaimNames.Keyed + ClaimNames.HashOf(claim),
+            _ => ClaimNames.Link + ClaimNames.HashOf(claim),
+        },
         ScopeOf(claim));
 
     /// <summary>The rejection of a value that another aggregate has. No removal of that one could find it, so it quotes no value.</summary>
     public Rejection Refuse(AggregateModel aggregate) => Decision.Reject(reason, $"Another '{aggregate.Category}' has this {property}.");
+
+    private Target Named(string key, TenantScope scope) =>
+        new Target(StreamId.For(claims.Category, key), claims, Required: false).In(scope);
+
+    private char? MarkOf(StreamId claim) => ClaimNames.MarkOf(claim, claims.Category, claims.Codec.Reserved);
 }

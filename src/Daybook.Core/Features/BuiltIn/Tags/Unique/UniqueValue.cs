@@ -3,7 +3,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Modeling; // part of the fingerprint of its snapshots, so it cannot change
 
-/// <summary>Which aggregate has a unique value; an aggregate itself, whose key is the value.</summary>
+/// <summary>Which aggregate has a unique value; an aggregate itself, whose key is a hash of the value.</summary>
 /// <param name="Owner">The stream of the aggregate that has it; null for none.</param>
 internal sealed record UniqueValue(string? Owner)
 {

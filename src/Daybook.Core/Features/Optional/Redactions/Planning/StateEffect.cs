@@ -55,9 +55,6 @@ internal sealed class StateEffect(RedactionPlan plan, StreamId stream, Aggregate
             {
                 throw Unreadable(e);
             }
-            if (!isBroken && _unique.Length > 0 && !model.HoldsPersonalData
-                && ChangedUnique(model.Form.Open(before), model.Form.Open(after)) is { } rule)
-                Remains.Add($"The claim of an earlier {rule.Property} of '{stream}' is a stream that is named after that value.");
         }
         if (isBroken)
             ChangedMembers.Add("(all, since it cannot be folded now)");
