@@ -51,8 +51,8 @@ internal sealed class RemovalPass(RemovalHost host, RemovalWorker worker, Func<R
         {
             if (progress[partition.Value].Step != RemovalStep.Purge || !_purged.Contains((order.Token, partition)))
                 continue;
-            var step = host.Local.Removals.JournalKinds.Contains(order.Kind) ? RemovalStep.Done : RemovalStep.Purge;
-            var error = step == RemovalStep.Done ? null : await TryAsync(order, partition, AskAsync, cancellationToken).ConfigureAwait(false);
+            var step = RemovalStep.Purge;
+            var error = await TryAsync(order, partition, AskAsync, cancellationToken).ConfigureAwait(false);
             await SaveAsync(store, order, partition, progress, step, error, cancellationToken).ConfigureAwait(false);
 
             async ValueTask AskAsync(CancellationToken token)

@@ -40,11 +40,7 @@ internal sealed class RemovalRun(RemovalOrder order, Removal removal, RemovalCon
     public required Job Job { get; init; }
 
     /// <inheritdoc cref="FeatureParts.Places"/>
-    public required IReadOnlyList<IDataPlace> Places
-    {
-        get => context.Host.Local.Removals.JournalKinds.Contains(order.Kind) ? [] : field;
-        init;
-    }
+    public required IReadOnlyList<IDataPlace> Places { get; init; }
 
     /// <summary>Whether it waits for the states of another partition.</summary>
     public bool IsWaiting { get; private set; }

@@ -43,7 +43,11 @@ internal sealed partial class RemovalWorker
         };
         Places = parts.Places;
         _pass = new RemovalPass(host, this, (order, partition) =>
-            new RemovalRun(order, Create(order, partition), new RemovalContext(host, partition), Store) { Job = _job!, Places = Places });
+            new RemovalRun(order, Create(order, partition), new RemovalContext(host, partition), Store)
+            {
+                Job = _job!,
+                Places = PlacesOf(order),
+            });
         _job = parts.Jobs.Start(options with { LogFailure = LogFailure }, StepAsync);
         if (host.Partitions is not LocalPartitionClient)
             _waking = parts.Jobs.Start(options with { Name = "removal-notices" }, WakeOthersAsync);
@@ -118,10 +122,12 @@ internal sealed partial class RemovalWorker
         PartitionOwner owner, RemovalOrder order, RemovalScope scope, IRemovalFindings findings, CancellationToken cancellationToken)
     {
         var isDone = true;
-        foreach (var place in Places)
+        foreach (var place in PlacesOf(order))
             isDone &= await place.FollowAsync(owner, order, scope, findings, cancellationToken).ConfigureAwait(false);
         return isDone;
     }
+
+    private IReadOnlyList<IDataPlace> PlacesOf(RemovalOrder order) => JournalKinds.Contains(order.Kind) ? [] : Places;
 
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
