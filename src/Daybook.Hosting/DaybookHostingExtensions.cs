@@ -66,7 +66,7 @@ public static class DaybookHostingExtensions
                 $"and projections of a book into one call, or give a second book its own key: builder.{nameof(AddDaybook)}(\"stock\", …).");
         var book = new DaybookBuilder();
         configure(book);
-        book.Configure(options => SettingWarning.AddTo(services, options));
+        book.Configure(options => SettingCheck.AddTo(services, options));
         if (BuildTool.IsRunning)
             book.Setup.Disconnect();
         HostedBook.AddTo(services, provider => provider.GetRequiredKeyedService<BookHost>(key));

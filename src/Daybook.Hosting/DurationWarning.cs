@@ -21,13 +21,19 @@ internal sealed partial class DurationWarning(ILogger<DurationWarning> logger, I
     public static void AddTo(IServiceCollection services) =>
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, DurationWarning>());
 
+    /// <returns>Null unless the text looks like hours, and is bound as days.</returns>
+    public static (TimeSpan Meant, TimeSpan Bound)? DaysIn(string text) =>
+        Form().Match(text) is { Success: true, Groups: var parts }
+        && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var bound) && bound.Days > 0
+            ? (new TimeSpan(Number(parts[1]), Number(parts[2]), Number(parts[3])), bound)
+            : null;
+
     public Task StartAsync(CancellationToken cancellationToken)
     {
         foreach (var (key, value) in configuration?.AsEnumerable() ?? [])
         {
-            if (value is not null && Form().Match(value) is { Success: true, Groups: var parts }
-                && TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var bound) && bound.Days > 0)
-                LogDays(_logger, key, value, bound.Days, new TimeSpan(Number(parts[1]), Number(parts[2]), Number(parts[3])), bound);
+            if (value is not null && DaysIn(value) is var (meant, bound))
+                LogDays(_logger, key, value, bound.Days, meant, bound);
         }
         return Task.CompletedTask;
     }

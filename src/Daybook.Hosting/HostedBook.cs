@@ -12,6 +12,7 @@ internal sealed class HostedBook : IHostedLifecycleService
 {
     private readonly BookHost _book;
     private readonly StartCheck _check;
+    private readonly SettingCheck? _settings;
     private volatile bool _hasLifecycle;
 
     /// <summary>A host creates all its hosted services before it calls the first.</summary>
@@ -19,6 +20,7 @@ internal sealed class HostedBook : IHostedLifecycleService
     {
         _book = book;
         _check = services.GetRequiredService<StartCheck>();
+        _settings = BuildTool.IsRunning ? null : services.GetService<SettingCheck>();
         book.ServicesResolved = () => CloseBefore(services);
         if (!(BuildTool.IsRunning && isClient)) // a client has no substitute in memory
             book.AllowEarlyStart();
@@ -36,6 +38,7 @@ internal sealed class HostedBook : IHostedLifecycleService
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         _hasLifecycle = true;
+        _settings?.Run();
         return _check.Before?.Invoke() ?? Task.CompletedTask;
     }
 

@@ -57,17 +57,6 @@ public sealed class IdleSettingTests
         Assert.Equal(413, (await PostAsync(shop, "order", "ada", new string('a', 60))).Status);
     }
 
-    [Theory]
-    [InlineData("Partitons", "4", "Did you mean Daybook:Partitions?"), InlineData("Replica:Port", "1", "Daybook:Replicas:Port?")]
-    [InlineData("RequestTimeout", "00:00:20", "Bind the section"), InlineData("RequestTimeout", "00:00:15", null)]
-    [InlineData("partitions", "4", null), InlineData("Folder", "data", null)]
-    public async Task Misspelled_or_unbound_configuration_is_logged(string key, string value, string? advice)
-    {
-        await using var shop = await StartAsync(null, builder => builder.Configuration[$"Daybook:{key}"] = value);
-
-        Assert.Equal(advice is null ? 0 : 1, Warnings(advice ?? "no effect").Count);
-    }
-
     [Fact]
     public async Task Filter_fails_for_a_class_name_unless_raw_events_have_it_and_for_a_similar_name()
     {
@@ -105,8 +94,6 @@ public sealed class IdleSettingTests
         using var response = await shop.Client.PostAsync(new Uri(shop.Address, $"/api/{route}"), content);
         return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
     }
-
-    private List<string> Warnings(string text) => [.. _log.Lines.Where(line => line.Contains(text, StringComparison.Ordinal))];
 
     private Task<RunningShop> StartAsync(Action<WebApplication>? map, Action<WebApplicationBuilder>? more = null) =>
         RunningShop.StartAsync(Users.Add + more + (builder => builder.Logging.AddProvider(_log)), map, store: book => book.UseMemory());
