@@ -42,13 +42,8 @@ internal sealed partial class ClusterWatch(
             await table.DisposeAsync().ConfigureAwait(false);
     }
 
-    private Job Follow(string name, JobStep step) => _jobs.Start(
-        new(name)
-        {
-            First = NextRun.WhenWoken, Backoff = new(s_pause, s_pause),
-            LogFailure = e => LogFailed(_log, e), LogRecovery = duration => LogFollowed(_log, duration),
-        },
-        step, jobs.Ended);
+    private Job Follow(string name, JobStep step) =>
+        _jobs.Start(new(name) { First = NextRun.WhenWoken, Backoff = new(s_pause, s_pause) }, step, jobs.Ended);
 
     private async ValueTask<NextRun> WatchAsync(Job job, Job[] followers, CancellationToken stopping)
     {
@@ -97,12 +92,6 @@ internal sealed partial class ClusterWatch(
     [LoggerMessage(3101, LogLevel.Warning, "Silo {Silo} has had no ZooKeeper session for too long and is declared dead.")]
     private static partial void LogMissing(ILogger log, SiloAddress silo);
 
-    [LoggerMessage(3102, LogLevel.Warning, "A change to the membership table could not be processed; retrying.")]
-    private static partial void LogFailed(ILogger log, Exception failure);
-
     [LoggerMessage(3103, LogLevel.Error, "The membership table can no longer be watched. Orleans continues to poll it.")]
     private static partial void LogUnwatched(ILogger log, Exception failure);
-
-    [LoggerMessage(3013, LogLevel.Information, "The membership table is being watched again after {Duration}")]
-    private static partial void LogFollowed(ILogger log, TimeSpan duration);
 }

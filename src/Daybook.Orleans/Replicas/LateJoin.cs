@@ -32,7 +32,7 @@ internal sealed partial class LateJoin(
     {
         var options = new JobOptions("replica-join")
         {
-            First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval), LogFailure = Failed,
+            First = NextRun.After(s_interval), Backoff = new(s_interval, s_interval),
         };
         if (cluster.Isolation is not null && presence.HasLease) // without its lease, Orleans cannot tell it from another replica
             _jobs.Start(options, StepAsync, jobs.Ended);
@@ -44,18 +44,16 @@ internal sealed partial class LateJoin(
     /// <summary>Isolation does not block the job: the replica works through the database, and has a health check for that.</summary>
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stopping)
     {
-        if (cluster.Isolation is not null)
-            await TryJoinAsync(stopping).ConfigureAwait(false);
+        try
+        {
+            if (cluster.Isolation is not null)
+                await TryJoinAsync(stopping).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is InDoubtException || (e is SiloUnavailableException && cluster.Isolation is null))
+        {
+            // The next step reads whether its row was written. Or this replica has joined, and a member has left meanwhile.
+        }
         return cluster.Isolation is null ? NextRun.Done : NextRun.After(s_interval);
-    }
-
-    /// <summary>The book uses the same coordinator, and logs its outages.</summary>
-    private void Failed(Exception e)
-    {
-        if (e is SiloUnavailableException && cluster.Isolation is null)
-            return; // this replica has joined, and a member has left meanwhile
-        if (e is not (DaybookException { IsTransient: true } or InDoubtException))
-            LogFailed(e.Message);
     }
 
     private async Task TryJoinAsync(CancellationToken stopping)
@@ -111,7 +109,4 @@ internal sealed partial class LateJoin(
 
     [LoggerMessage(1449, LogLevel.Information, "This replica reaches all members now, and has joined their cluster")]
     private partial void LogJoined();
-
-    [LoggerMessage(1450, LogLevel.Warning, "This replica could not join the others, and keeps trying: {Reason}")]
-    private partial void LogFailed(string reason);
 }

@@ -43,7 +43,7 @@ internal sealed partial class ReplicaWatch(
                 continue;
             var options = new JobOptions("replica-ping")
             {
-                Instance = silo.Endpoint.ToString(), Backoff = new(s_interval, s_interval), LogFailure = e => LogUnchecked(silo, e.Message),
+                Instance = silo.Endpoint.ToString(), Backoff = new(s_interval, s_interval),
             };
             _jobs.Start(options, (job, token) => CheckAsync(silo, job.Progress, token), jobs.Ended);
         }
@@ -80,7 +80,4 @@ internal sealed partial class ReplicaWatch(
 
     [LoggerMessage(1440, LogLevel.Warning, "Replica {Silo} does not respond and its lease has ended; it is declared dead")]
     private partial void LogDead(SiloAddress silo);
-
-    [LoggerMessage(1441, LogLevel.Warning, "Replica {Silo} does not respond, and its lease could not be checked: {Reason}")]
-    private partial void LogUnchecked(SiloAddress silo, string reason);
 }
