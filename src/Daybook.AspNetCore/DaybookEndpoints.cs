@@ -51,6 +51,8 @@ public static partial class DaybookEndpoints
         ((IEndpointConventionBuilder)group).Finally(endpoint => EndpointSettings.Apply(endpoint, options));
         if (options.SeparatesTenants)
             RequestTenant.Attach(group, options);
+        else if (options.LeavesTenant)
+            RequestTenant.Leave(group, options);
         GatewayCheck.Add(endpoints, group);
         new CommandEndpoints(group, catalog.WithCommands(options.ServesCommand), options, json).Map();
         PluginCommands.Map(group, catalog, options);

@@ -67,14 +67,24 @@ public sealed class DaybookHttpOptions
 
     /// <summary>Limits each HTTP request to its own tenant's data. A request without a valid tenant gets 403 Forbidden.</summary>
     /// <remarks>
-    /// This covers commands, aggregates, events, idempotency keys, ETags and any Daybook service that the request uses. See
-    /// <see cref="TenantExtensions.ForTenant"/>.
+    /// This covers commands, aggregates, events, idempotency keys, ETags and any Daybook service that the request uses. Code outside the
+    /// group must then choose a tenant or none, as after <see cref="TenantExtensions.SeparateTenants"/>.
     /// </remarks>
     /// <param name="tenantOf">Finds the tenant, and becomes <see cref="TenantOf"/>. Take it from the authenticated user.</param>
     public DaybookHttpOptions SeparateTenants(Func<HttpContext, string?> tenantOf)
     {
         ArgumentNullException.ThrowIfNull(tenantOf);
         (TenantOf, SeparatesTenants) = (tenantOf, true);
+        return this;
+    }
+
+    /// <summary>
+    /// Serves requests without a tenant in an application that has tenants. Commands reach the aggregates of no tenant, and readers see all
+    /// tenants.
+    /// </summary>
+    public DaybookHttpOptions LeaveTenant()
+    {
+        LeavesTenant = true;
         return this;
     }
 
@@ -174,6 +184,8 @@ public sealed class DaybookHttpOptions
     internal IEnumerable<Type> Creating => _creating;
 
     internal bool SeparatesTenants { get; private set; }
+
+    internal bool LeavesTenant { get; private set; }
 
     /// <summary>The commands that are served only if they are exposed by name; see <see cref="ContextCommands"/>.</summary>
     internal IReadOnlySet<Type> Reserved { get; set; } = new HashSet<Type>();

@@ -77,6 +77,7 @@ internal sealed class GatewayCheck(IServiceProvider services)
             Environment = services.GetRequiredService<IHostEnvironment>(),
             HasAuthorization = policies is not null,
             HasFallbackPolicy = policies is not null && await policies.GetFallbackPolicyAsync().ConfigureAwait(false) is not null,
+            HasTenants = book => services.GetKeyedService<IBookHost>(book) is { } host && CommandGateway.RequiresTenant(host),
         };
         if (findings.Describe() is { } text)
             throw new DaybookException(ErrorCode.InvalidArgument, text);

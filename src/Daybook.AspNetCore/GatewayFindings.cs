@@ -21,13 +21,21 @@ internal sealed class GatewayFindings(IEnumerable<Endpoint> endpoints)
 
     public required bool HasFallbackPolicy { get; init; }
 
+    /// <summary>Whether the application has declared tenants for the book with a key.</summary>
+    public required Func<string?, bool> HasTenants { get; init; }
+
     private IEnumerable<DaybookHttpOptions> Gateways => _routes.Select(routes => routes.Key).OfType<DaybookHttpOptions>();
 
     /// <summary>The text of the error; null if there is no finding.</summary>
     public string? Describe()
     {
         string[] open = Environment.IsDevelopment() ? [] : [.. Gateways.SelectMany(Unlisted), .. _routes.SelectMany(Unguarded)];
-        string[] all = [.. open, .. Gateways.SelectMany(gateway => Unfiltered(gateway).Concat(Idle(gateway)).Concat(Bypassed(gateway)))];
+        string[] all =
+        [
+            .. open,
+            .. Gateways.SelectMany(gateway => Unscoped(gateway).Concat(Unfiltered(gateway))),
+            .. Gateways.SelectMany(gateway => Idle(gateway).Concat(Bypassed(gateway))),
+        ];
         if (all.Length == 0)
             return null;
         var findings = string.Concat(all.Distinct().Select(finding => $"\n- {finding}"));
@@ -60,6 +68,16 @@ internal sealed class GatewayFindings(IEnumerable<Endpoint> endpoints)
             : " A login also needs builder.Services.AddAuthorization() and a scheme, as in AddAuthentication().AddJwtBearer().";
         yield return $"Anyone could call {NamesOf(open)}. To require a login, write {place}.RequireAuthorization(); to let everyone " +
             $"in, write {place}.AllowAnonymous().{services}";
+    }
+
+    private IEnumerable<string> Unscoped(DaybookHttpOptions gateway)
+    {
+        if (gateway is { SeparatesTenants: false, LeavesTenant: false } && HasTenants(gateway.Book))
+            yield return $"The application separates tenants, but the gateway at '{gateway.Prefix}' does not. Add " +
+                "options.SeparateTenants(http => http.User.FindFirst(\"tenant\")?.Value). If its callers may read all tenants, add " +
+                "options.LeaveTenant().";
+        else if (gateway is { SeparatesTenants: true, LeavesTenant: true })
+            yield return $"The gateway at '{gateway.Prefix}' calls both SeparateTenants and LeaveTenant. Remove one of them.";
     }
 
     private IEnumerable<string> Unfiltered(DaybookHttpOptions gateway) =>

@@ -14,10 +14,12 @@ internal sealed class RequestTenant(DaybookHttpOptions options) : IObserver<KeyV
 
     public static void Attach(RouteGroupBuilder group, DaybookHttpOptions options)
     {
+        var services = ((IEndpointRouteBuilder)group).ServiceProvider;
+        services.GetKeyedService<BookHost>(options.Book)?.Builder.Setup.SeparateTenants();
         var tenant = new RequestTenant(options);
         // A group cannot add middleware, but routing raises this event in the request's execution context, before authorization runs.
         // The subscription ends with the application's listener.
-        ((IEndpointRouteBuilder)group).ServiceProvider.GetService<DiagnosticListener>()?.Subscribe(tenant, name => name == EndpointMatched);
+        services.GetService<DiagnosticListener>()?.Subscribe(tenant, name => name == EndpointMatched);
         ((IEndpointConventionBuilder)group).Finally(endpoint =>
         {
             if (endpoint.RequestDelegate is { } next)
@@ -25,6 +27,18 @@ internal sealed class RequestTenant(DaybookHttpOptions options) : IObserver<KeyV
         });
         group.AddEndpointFilterFactory((endpoint, next) => TenantArguments.Create(endpoint, next, options));
     }
+
+    /// <summary>Runs the endpoints of a group without a tenant.</summary>
+    public static void Leave(IEndpointConventionBuilder group, DaybookHttpOptions options) => group.Finally(endpoint =>
+    {
+        if (endpoint.RequestDelegate is not { } next)
+            return;
+        endpoint.RequestDelegate = async context =>
+        {
+            using var outside = HostOf(context, options).LeaveTenant();
+            await next(context).ConfigureAwait(false);
+        };
+    });
 
     /// <summary>The book as the request's tenant sees it. The tenant is determined once, outside any scope.</summary>
     /// <exception cref="HttpProblemException">403: the request has no valid tenant.</exception>
@@ -38,8 +52,8 @@ internal sealed class RequestTenant(DaybookHttpOptions options) : IObserver<KeyV
         return book;
     }
 
-    /// <summary>Covers middleware and authorization handlers. Until there is a user with a tenant they run outside any scope, because
-    /// they may need the book to find out both.</summary>
+    /// <summary>Covers middleware and authorization handlers. Until there is a user with a tenant they have no scope, and can use the
+    /// book to find out both inside <c>LeaveTenant</c>.</summary>
     public void OnNext(KeyValuePair<string, object?> value)
     {
         if (value is not { Key: EndpointMatched, Value: HttpContext context } || context.GetEndpoint()?.Metadata.Contains(options) != true)

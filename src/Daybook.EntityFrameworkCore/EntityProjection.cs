@@ -69,7 +69,8 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
     {
         try
         {
-            Open(connection, new DirectWrites()).Dispose();
+            using var context = Open(connection, new DirectWrites());
+            _ = TenantEntities.Watch(context, GetType());
         }
         catch (InvalidOperationException e)
         {
@@ -88,6 +89,7 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
     {
         var direct = new DirectWrites();
         await using var context = Open(connection, direct);
+        var tenants = TenantEntities.Watch(context, GetType());
         var step = OverridesLoad() ? MaxLoaded : 1;
         for (var next = 0; next < batch.Events.Count;)
         {
@@ -97,6 +99,7 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
             direct.HaveHappened = false;
             foreach (var projected in events.TakeWhile(_ => !direct.HaveHappened))
             {
+                tenants?.Event = projected.Recorded;
                 await ApplyAsync(context, projected, cancellationToken).ConfigureAwait(false);
                 await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
                 next++;

@@ -27,8 +27,8 @@ public static class SupportDesk
     internal static Task<RunningShop> StartAsync() => RunningShop.StartAsync(Users.Add,
         app =>
         {
-            app.MapDaybook(configure: options => options.RecordUser = true);
-            app.MapDaybook("/plain");
+            app.MapDaybook(configure: options => options.LeaveTenant().RecordUser = true);
+            app.MapDaybook("/plain", options => options.LeaveTenant());
             app.MapDaybook(Scoped, options => options.SeparateTenants(context => context.Request.Headers["X-Tenant-Id"]).RecordUser = true);
             app.MapDaybookDashboard();
         },

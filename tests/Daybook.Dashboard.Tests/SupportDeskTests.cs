@@ -23,6 +23,7 @@ public sealed class SupportDeskTests
 
         Assert.Equal($"accepted|Order|[\"stock/ink\"]|{recorded}", Facts(await shop.GetAsync($"api/outcomes/{accepted}")));
         Assert.Equal($"rejected|Take|[\"stock/ink\"]|{recorded}", Facts(await shop.GetAsync($"api/outcomes/{rejected}")));
+        using var outside = shop.Book.LeaveTenant();
         var stored = await shop.Book.Streams.ReadAsync(new StreamId("stock/ink")).SingleAsync();
         Assert.Equal(recorded, stored.Metadata.Headers?.GetValueOrDefault("daybook.user"));
     }
@@ -94,6 +95,7 @@ public sealed class SupportDeskTests
     public async Task Personal_detail_is_opened_for_the_application_until_it_is_forgotten_and_never_in_operators_lists()
     {
         await using var shop = await SupportDesk.StartAsync();
+        using var outside = shop.Book.LeaveTenant();
         var command = new RejectedCommandTests.Subscribe("17", "ann@example.org");
         await shop.SendAsync(command);
         await shop.Book.SendAsync(command, new CommandId(Guid.NewGuid()), new CommandOptions { CorrelationId = "c" });

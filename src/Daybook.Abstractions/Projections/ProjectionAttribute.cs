@@ -66,6 +66,16 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// </remarks>
     public HandledRemovals Handles { get; init; }
 
+    /// <summary>The string property of this projection's rows or entities that holds their tenant. Default null.</summary>
+    /// <remarks>
+    /// In an application that separates tenants, a projection that writes its own tables needs this or <see cref="SharedByTenants"/>. A
+    /// table or EF Core projection parks if a tenant's event changes a row with another value. Setting it needs no new version.
+    /// </remarks>
+    public string? TenantColumn { get; init; }
+
+    /// <summary>Whether this projection's tables are meant to cover all tenants, as totals for the operator do. Default false.</summary>
+    public bool SharedByTenants { get; init; }
+
     internal static bool HoldsReplies(Type projection) =>
         GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute { RepliesWait: true };
 

@@ -159,7 +159,7 @@ public sealed class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsy
     /// tenant's scope. <see cref="ErrorCode.Closed"/>.</exception>
     public ValueTask<IEventFeed> OpenFeedAsync(PartitionId partition, CancellationToken cancellationToken = default)
     {
-        Ambient.RequireNone();
+        Ambient.RequireAllData();
         return _engine.Feeds.OpenAsync(partition, cancellationToken);
     }
 
@@ -181,7 +181,7 @@ public sealed class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsy
     /// <exception cref="DaybookException">No projection of that document was added (<see cref="ErrorCode.UnknownType"/>), or the store of
     /// the read models is not open yet (<see cref="ErrorCode.Unavailable"/>).</exception>
     public IReadModel<TDocument> ReadModel<TDocument>()
-        where TDocument : class => new AmbientReadModel<TDocument>(ReadModels.Of<TDocument>(), Ambient);
+        where TDocument : class => new AmbientReadModel<TDocument>(ReadModels.Of<TDocument>(), Ambient, ReadModels.Plan.Site.Cursors);
 
     /// <summary>The documents of all projections.</summary>
     internal ReadModels ReadModels => _engine.Projections.Models;

@@ -7,6 +7,21 @@ namespace Daybook;
 public static class TenantExtensions
 {
     /// <summary>
+    /// Declares that the application has tenants. A call that reads or writes data then fails unless it is in a tenant's scope, or inside
+    /// <see cref="LeaveTenant"/>. A gateway that separates tenants declares this for its process.
+    /// </summary>
+    /// <remarks>
+    /// Projections that write their own tables need <see cref="Projections.ProjectionAttribute.TenantColumn"/> or
+    /// <see cref="Projections.ProjectionAttribute.SharedByTenants"/>. Nothing is stored, so call it in every process of the book.
+    /// </remarks>
+    public static DaybookBuilder SeparateTenants(this DaybookBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Ambient.IsRequired = true;
+        return builder;
+    }
+
+    /// <summary>
     /// Returns a view of the book that reads and writes only the given tenant's data. The call is cheap, and you do not need to create the
     /// tenant first.
     /// </summary>
@@ -50,8 +65,8 @@ public static class TenantExtensions
     }
 
     /// <summary>
-    /// Lifts the calling code's restriction to one tenant's data until the returned object is disposed. This also covers everything that
-    /// the code calls or starts.
+    /// Runs the calling code without a tenant until the returned object is disposed. This also covers everything that the code calls or
+    /// starts.
     /// </summary>
     /// <remarks>Commands then reach the aggregates that belong to no tenant, and readers see all tenants.</remarks>
     /// <param name="book">The opened or injected book.</param>

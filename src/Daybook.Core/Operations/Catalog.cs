@@ -48,6 +48,7 @@ internal static class Catalog
         OwnerQueries.Register(JobsQuery.Number, JobsQuery.Read);
         OwnerQueries.Register(SubscriptionsQuery.Number, SubscriptionsQuery.Read);
         OwnerQueries.Register(SettledQuery.Number, SettledQuery.Read);
+        OwnerQueries.Register(CursorKeyQuery.Number, CursorKeyQuery.Read);
         OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(ChangePauseQuery.Number, ChangePauseQuery.Read);

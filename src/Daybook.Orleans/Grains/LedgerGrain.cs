@@ -32,7 +32,8 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
     protected LedgerGrain()
     {
         _silo = ServiceProvider.GetRequiredService<SiloPartitions>();
-        _aggregate = new(_silo.Book, CommandGateway.Of(_silo.Book).Catalog, _silo.Scheduler, this.GetPrimaryKeyString());
+        var book = CommandGateway.WithoutTenant(_silo.Book, IBookHost.Of(_silo.Book));
+        _aggregate = new(book, CommandGateway.Of(_silo.Book).Catalog, _silo.Scheduler, this.GetPrimaryKeyString());
         GrainContext.ObservableLifecycle.Subscribe(nameof(LedgerGrain), GrainLifecycleStage.SetupState, RefreshAsync);
     }
 

@@ -18,7 +18,8 @@ internal sealed class GrainBook(IDaybook book, GrainStreamOptions options, Daybo
     private const int AttemptsInDoubt = 3;
     private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(250));
 
-    public IDaybook Book => book;
+    /// <summary>Grains belong to no tenant.</summary>
+    public IDaybook Book => CommandGateway.WithoutTenant(book, Host);
 
     public GrainStreamOptions Options => options;
 
@@ -59,7 +60,7 @@ internal sealed class GrainBook(IDaybook book, GrainStreamOptions options, Daybo
             async () =>
             {
                 sent++;
-                var answer = await book.Streams.AppendAsync(stream, expected, events, id, headers);
+                var answer = await Book.Streams.AppendAsync(stream, expected, events, id, headers);
                 return answer is Outcome.InDoubt doubt ? throw InDoubt(stream, $"{doubt.Cause}") : answer;
             },
             pause);
@@ -103,7 +104,7 @@ internal sealed class GrainBook(IDaybook book, GrainStreamOptions options, Daybo
     {
         try
         {
-            var found = await RetryAsync(() => book.Streams.ReadAsync(stream, new StreamVersion(version)).FirstOrDefaultAsync(), pause);
+            var found = await RetryAsync(() => Book.Streams.ReadAsync(stream, new StreamVersion(version)).FirstOrDefaultAsync(), pause);
             return found?.Metadata.CommandId;
         }
         catch (DaybookException e)

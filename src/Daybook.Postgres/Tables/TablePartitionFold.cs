@@ -107,6 +107,7 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
             throw Bad("a change has no row");
         if (!target.Statements.ContainsKey((change.Kind, false)))
             throw Bad($"the kind of change {change.Kind} is unknown");
+        target.TenantKey?.Check(change.Row, by);
         object?[] values = [.. target.Columns.Select(c => c.IsKey || change.Kind != RowChangeKind.Delete ? c.ValueOf(change.Row) : null)];
         var key = new RowKey(Array.ConvertAll(_keys, i => values[i]!));
         var owner = (_last.TryGetValue(key, out var row) ? row.Owner : default).After(change.Kind, tenant);

@@ -20,6 +20,7 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
         if (!Columns.Any(c => c.IsKey))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"No property of {typeof(TRow).Name} has a [Key] attribute, so projection {build.Projection} has no key for its rows.");
+        TenantKey = TenantKey.Of(code.GetType(), typeof(TRow));
         Owners = new RowOwners(database.Schema, build, [.. Columns.Where(c => c.IsKey)]);
         Shape = $"{ProjectionShape.Events(code.GetType())}; table ({Definition})";
         Events = build.IsShadow
@@ -45,6 +46,8 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
     internal IReadOnlyList<TableColumn> Columns { get; }
 
     internal RowOwners Owners { get; }
+
+    internal TenantKey? TenantKey { get; }
 
     /// <summary>The statement for each kind of change, merged or not, with an array for each column.</summary>
     internal IReadOnlyDictionary<(RowChangeKind Kind, bool Merged), string> Statements { get; }

@@ -82,6 +82,7 @@ public sealed class SimulatedCluster
         ArgumentNullException.ThrowIfNull(configure);
         var book = new DaybookBuilder();
         configure(book);
+        BookProbe.AllowCallsWithoutTenant(book);
         for (var seed = firstSeed; seed < firstSeed + seeds; seed++)
         {
             if (TryRun(seed, book, test, settings ?? new ClusterSettings(), out _) is { } failure)

@@ -25,7 +25,8 @@ public sealed class ReservedKeyGatewayTests
     {
         await using var gateway = await Gateway.StartAsync(
             options => options.SeparateTenants(context => context.User.FindFirst("sub")?.Value), book: book => book.AllowReservedKeys(Old));
-        await gateway.Book.SendAsync(new Put(Old + "a", 3), new CommandId(Guid.NewGuid()));
+        using (gateway.Book.LeaveTenant())
+            await gateway.Book.SendAsync(new Put(Old + "a", 3), new CommandId(Guid.NewGuid()));
         await gateway.PutAsync("a", 1, null, NamedUser.As("north"));
 
         Assert.Equal(403, (await gateway.ReadAsync("jar/a", NamedUser.As("old"))).Status);

@@ -46,6 +46,7 @@ public sealed class TenantGatewayTests : IAsyncLifetime
         Assert.Equal((first.Text("position"), first.Text("position")), (retry.Text("position"), lenient.Text("position")));
         Assert.Equal("1", (await _gateway.ReadAsync("jar/a", s_north)).Text("amount"));
         Assert.Equal("2", (await _gateway.ReadAsync("jar/a", s_south)).Text("amount"));
+        using var outside = _gateway.Book.LeaveTenant();
         Assert.Null((await _gateway.Book.ReadAsync<Jar>("a")).State);
     }
 
@@ -78,7 +79,8 @@ public sealed class TenantGatewayTests : IAsyncLifetime
         Assert.Equal("""["jar/own"]""", (await _gateway.Client.GetAsync("/daybook/jars", s_south)).Body.GetRawText());
         var all = _gateway.Services.GetRequiredService<IReadModel<Contents>>();
         await _gateway.Services.GetRequiredService<IDaybook>().WaitUntilSettledAsync(Wait.Limit);
-        Assert.Equal(2, await all.Query().CountAsync());
+        using (_gateway.Book.LeaveTenant())
+            Assert.Equal(2, await all.Query().CountAsync());
         Assert.Equal("south 1 1", (await _gateway.Client.GetAsync("/daybook/shelf", s_south)).Text("seen"));
     }
 

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using Daybook.AspNetCore;
 using Daybook.Projections;
 using Daybook.Testing;
@@ -53,7 +54,7 @@ public sealed class TenantRequestTests
                 later = (CountAsync(labels), CountAsync(http.RequestServices.GetRequiredService<IReadModel<Label>>()))));
 
         await gateway.Client.GetAsync("/daybook/later", s_north);
-        Assert.Equal("4", (await gateway.Client.GetAsync("/outside", s_north)).Body.GetRawText()); // on the same connection
+        Assert.Equal("4", (await gateway.Client.GetAsync("/plain/all", s_north)).Body.GetRawText()); // on the same connection
         ended.SetResult();
 
         Assert.Equal(2, await later!.Value.Parameter);
@@ -68,12 +69,60 @@ public sealed class TenantRequestTests
     }
 
     [Fact]
+    public async Task Code_outside_the_group_gets_no_data_until_it_chooses_a_scope()
+    {
+        await using var gateway = await StartAsync(isWrapped: false, _ => { });
+        var pantry = gateway.Services.GetRequiredService<Pantry>();
+
+        using var http = new HttpClient { BaseAddress = gateway.Address };
+        using var outside = await http.GetAsync(new Uri("/outside", UriKind.Relative));
+        var refused = Assert.Throws<DaybookException>(pantry.Documents);
+
+        Assert.Equal(500, (int)outside.StatusCode);
+        Assert.Contains("book.EnterTenant(name)", refused.Message, StringComparison.Ordinal);
+        using var scope = gateway.Book.EnterTenant("north");
+        Assert.Equal(["jar/a", "jar/n"], await pantry.Documents().ToListAsync());
+    }
+
+    [Fact]
+    public async Task Authorization_of_a_user_without_a_tenant_cannot_read_all_tenants()
+    {
+        await using var gateway = await Gateway.StartAsync(
+            options => options.SeparateTenants(_ => null), api => api.MapGet("/list", () => 1).RequireAuthorization(),
+            services => AddServices(services, isWrapped: false), book: book => book.AddProjection<Labels, Label>());
+
+        using var http = new HttpClient { BaseAddress = gateway.Address, DefaultRequestHeaders = { { "X-User", "ann" } } };
+        using var response = await http.GetAsync(new Uri("/daybook/list", UriKind.Relative));
+
+        Assert.Equal(500, (int)response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Second_gateway_that_chooses_no_scope_fails_the_start()
+    {
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => Gateway.StartAsync(
+            options => options.SeparateTenants(_ => "north"), outside: app => app.MapDaybook("/plain", options => options.ExposeAll())));
+
+        Assert.Contains("the gateway at '/plain' does not", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Gateway_that_separates_tenants_refuses_a_projection_whose_tables_would_mix_them()
+    {
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => Gateway.StartAsync(options => options.SeparateTenants(_ => "north"),
+            book: book => book.AddProjectionWriter<Labels>((sink, labels) => sink.Writer(labels))));
+
+        Assert.Contains("the tables of Labels would mix them", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Entity_tags_fit_only_their_tenant_and_a_version_fits_all()
     {
         await using var gateway = await StartAsync(isWrapped: false, _ => { });
         var ofCommand = (await gateway.PutAsync("same", 1, null, s_north)).Response.Headers.ETag!.Tag;
         await gateway.PutAsync("same", 1, null, s_south);
-        await gateway.Book.SendAsync(new Put("same", 1), new CommandId(Guid.NewGuid()));
+        using (gateway.Book.LeaveTenant())
+            await gateway.Book.SendAsync(new Put("same", 1), new CommandId(Guid.NewGuid()));
         var ofState = (await gateway.ReadAsync("jar/same", s_north)).Response.Headers.ETag!.Tag;
         var ofNone = (await gateway.Client.GetAsync("/plain/aggregates/jar/same")).Response.Headers.ETag!.Tag;
 
@@ -94,30 +143,34 @@ public sealed class TenantRequestTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Cursor_fits_only_its_tenant(bool isWrapped)
+    public async Task Cursor_is_encrypted_and_fits_only_its_tenant(bool isWrapped)
     {
         await using var gateway = await StartAsync(isWrapped,
             api => api.MapGet("/page", (IReadModel<Label> labels, string? cursor) => labels.Query().PageAsync(1, cursor)));
-        var next = $"/daybook/page?cursor={(await gateway.Client.GetAsync("/daybook/page", s_north)).Text("next")}";
+        var cursor = (await gateway.Client.GetAsync("/daybook/page", s_north)).Text("next");
+        var next = $"/daybook/page?cursor={cursor}";
 
+        Assert.Equal(-1, Base64Url.DecodeFromChars(cursor).AsSpan().IndexOf("jar/a"u8));
         Assert.Contains("jar/n", (await gateway.Client.GetAsync(next, s_north)).Body.GetRawText(), StringComparison.Ordinal);
         Assert.Contains("another tenant", (await gateway.Client.GetAsync(next, s_south)).Problem(400), StringComparison.Ordinal);
     }
 
-    /// <summary>North has the jars a and n, and south has a and s. Two more routes are outside the group.</summary>
+    /// <summary>North has the jars a and n, and south has a and s. More routes are outside the group.</summary>
     private static async Task<Gateway> StartAsync(bool isWrapped, Action<RouteGroupBuilder> map)
     {
         var gateway = await Gateway.StartAsync(options => options.SeparateTenants(context => context.User.FindFirst("sub")?.Value), map,
             services => AddServices(services, isWrapped), book: book => book.AddProjection<Labels, Label>(), outside: app =>
             {
-                app.MapDaybook("/plain", options => options.ExposeAll());
+                app.MapDaybook("/plain", options => options.ExposeAll().LeaveTenant())
+                    .MapGet("/all", (IReadModel<Label> labels) => labels.Query().CountAsync());
                 app.MapGet("/outside", (IReadModel<Label> labels) => labels.Query().CountAsync());
             });
         foreach (var (jar, user) in new[] { ("a", s_north), ("n", s_north), ("a", s_south), ("s", s_south) })
             Assert.Equal(200, (await gateway.PutAsync(jar, 1, null, user)).Status);
         var all = gateway.Services.GetRequiredService<IReadModel<Label>>();
         await gateway.Services.GetRequiredService<IDaybook>().WaitUntilSettledAsync(Wait.Limit);
-        Assert.Equal(4, await all.Query().CountAsync());
+        using (gateway.Book.LeaveTenant())
+            Assert.Equal(4, await all.Query().CountAsync());
         return gateway;
     }
 

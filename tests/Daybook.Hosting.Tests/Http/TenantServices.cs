@@ -38,7 +38,8 @@ internal sealed class HasTwoJars(IReadModel<Label> labels) : IAuthorizationHandl
 {
     public async Task HandleAsync(AuthorizationHandlerContext context)
     {
-        if (context.Requirements.OfType<DenyAnonymousAuthorizationRequirement>().Any() && await labels.Query().CountAsync() != 2)
+        if (context.Requirements.OfType<DenyAnonymousAuthorizationRequirement>().Any()
+            && context.User.Identity is { IsAuthenticated: true } && await labels.Query().CountAsync() != 2)
             context.Fail();
     }
 }

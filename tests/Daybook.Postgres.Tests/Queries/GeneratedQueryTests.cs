@@ -151,7 +151,8 @@ public sealed class GeneratedQueryTests(SharedPostgres postgres) : IAsyncLifetim
 
         public IAsyncEnumerable<KeyValuePair<string, Bill>> QueryAsync(
             string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
-            throw new InvalidOperationException("The query scans.");
+            limit == 0 ? inner.QueryAsync(from, descending, 0, cancellationToken)
+                : throw new InvalidOperationException("The query scans.");
 
         public async ValueTask<IReadOnlyList<(QueryPosition Position, Bill Document)>> FindAsync(
             QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)

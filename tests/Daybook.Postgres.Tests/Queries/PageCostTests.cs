@@ -82,7 +82,8 @@ public sealed class PageCostTests(SharedPostgres postgres, ITestOutputHelper out
 
         public IAsyncEnumerable<KeyValuePair<string, Sale>> QueryAsync(
             string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
-            throw new InvalidOperationException("The query scans.");
+            limit == 0 ? inner.QueryAsync(from, descending, 0, cancellationToken)
+                : throw new InvalidOperationException("The query scans.");
 
         public async ValueTask<IReadOnlyList<(QueryPosition Position, Sale Document)>> FindAsync(
             QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)

@@ -108,6 +108,7 @@ public sealed partial class DaybookBuilder
     {
         (Projections, _sink) = (new(), null);
         (Setup.Extension, Setup.IsStandIn) = (null, true);
+        Ambient.IsRequired = false;
         return this;
     }
 
@@ -116,6 +117,8 @@ public sealed partial class DaybookBuilder
     {
         _projectionOptions.Validate();
         projections.Check();
+        if (Ambient.IsRequired)
+            TenantTables.Check(projections.Tables);
         var (scheduler, json) = (Scheduler, DocumentJson); // as they are now: the builder may go on to open another book
         var models = (decoder as CodecDecoder)?.Models;
         if (decoder is CodecDecoder own && projections.HasStates)

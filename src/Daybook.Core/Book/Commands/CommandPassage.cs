@@ -32,7 +32,7 @@ internal sealed partial class CommandPassage(
 
     /// <summary>Behaviors and the preparation run in the command's scope, whoever sends it.</summary>
     public ValueTask<Outcome> RunAsync(CommandOptions options) =>
-        TenantScope.Of(options) is var scope && scope.IsNone && !AmbientTenant.IsAnyEntered
+        TenantScope.Of(options) is var scope && scope.IsNone && !AmbientTenant.IsAnyEntered && !pipeline.Models.Ambient.IsRequired
             ? BeginAsync(options)
             : RunAsync(scope, options);
 

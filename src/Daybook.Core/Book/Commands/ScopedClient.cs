@@ -24,7 +24,7 @@ internal sealed class ScopedClient(BookClient client)
 
     public async ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate, CancellationToken cancellationToken)
     {
-        var scope = _ambient.Scope;
+        var scope = _ambient.DataScope;
         var stream = aggregate is { } first && !scope.IsNone ? scope.Qualify(first) : aggregate;
         return await client.OutcomeOfAsync(scope.Qualify(id), stream, cancellationToken).ConfigureAwait(false) is { } outcome
             ? scope.Local(outcome, id)
@@ -32,18 +32,18 @@ internal sealed class ScopedClient(BookClient client)
     }
 
     public ValueTask<Aggregate<TState>> ReadAsync<TState>(object key, StreamVersion? at, CancellationToken cancellationToken)
-        where TState : class => client.ReadAsync<TState>(key, at, cancellationToken, _ambient.Scope);
+        where TState : class => client.ReadAsync<TState>(key, at, cancellationToken, _ambient.DataScope);
 
     public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken) =>
-        client.Moments.ReadAsync(aggregates, cancellationToken, _ambient.Scope);
+        client.Moments.ReadAsync(aggregates, cancellationToken, _ambient.DataScope);
 
     public ValueTask<TResult> QueryAsync<TResult>(object query, CancellationToken cancellationToken) =>
-        client.Moments.QueryAsync<TResult>(query, _ambient.Scope, cancellationToken);
+        client.Moments.QueryAsync<TResult>(query, _ambient.DataScope, cancellationToken);
 
     public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsOfAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, DateTimeOffset time, CancellationToken cancellationToken) =>
-        BookFeatures.Implementing<IAsOfReads>().ReadAsync(client, aggregates, time, _ambient.Scope, cancellationToken);
+        BookFeatures.Implementing<IAsOfReads>().ReadAsync(client, aggregates, time, _ambient.DataScope, cancellationToken);
 
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
     {
@@ -53,13 +53,13 @@ internal sealed class ScopedClient(BookClient client)
 
     private ValueTask<Outcome> DecideAsync<TCommand>(
         TCommand command, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
-        where TCommand : notnull => _ambient.Scope is { IsNone: false } scope
+        where TCommand : notnull => _ambient.DataScope is { IsNone: false } scope
         ? LocalAsync(client.SendAsync(command, scope.Qualify(id), TenantBook.OptionsIn(scope, options), cancellationToken), scope, id)
         : client.SendAsync(command, id, options, cancellationToken);
 
     private ValueTask<Outcome> DecideAsync(
         string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options, CancellationToken cancellationToken) =>
-        _ambient.Scope is { IsNone: false } scope
+        _ambient.DataScope is { IsNone: false } scope
             ? LocalAsync(
                 client.SendAsync(name, body, scope.Qualify(id), TenantBook.OptionsIn(scope, options), cancellationToken), scope, id)
             : client.SendAsync(name, body, id, options, cancellationToken);

@@ -30,7 +30,7 @@ internal abstract class BookModule : IAsyncDisposable
     {
         (Name, _maxFailures, _owned) = (name, maxFailures, new OwnedObjects(logger, time));
         _registrations.Services.AddSingleton<Func<ReadModels>>(() => ReadModels);
-        _registrations.Services.AddSingleton<Func<TenantScope>>(() => _ambient?.Scope ?? default);
+        _registrations.Services.AddSingleton<Func<TenantScope>>(() => _ambient?.DataScope ?? default);
     }
 
     public string Name { get; }

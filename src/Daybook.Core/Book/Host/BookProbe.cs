@@ -20,9 +20,13 @@ internal sealed class BookProbe(Book book)
 
     public static bool SendsTimers(DaybookBuilder builder) => builder.Projections.SendsTimers;
 
+    /// <summary>Lets a test's steps use a book that declares tenants without choosing one.</summary>
+    public static void AllowCallsWithoutTenant(DaybookBuilder builder) => builder.Ambient.IsRequired = false;
+
     /// <summary>Replaces the stores of an application's registration by memory, and removes what cannot work without a server.</summary>
     public static DaybookBuilder Isolate(DaybookBuilder builder)
     {
+        AllowCallsWithoutTenant(builder);
         builder.Setup.LeaveOutServers();
         builder.Projections.RemoveExternal();
         builder.Register(model => model.IsPartial = true);

@@ -89,6 +89,14 @@ internal sealed class BookSetup(DaybookBuilder builder)
         token => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(token), tiers: null, check: static _ => { },
         PartitionMap.For(builder.Options), choice: null, builder.Scheduler.NewRandom(), cancellationToken);
 
+    /// <summary>Declares tenants when the projections have been added. The book may be open already.</summary>
+    /// <inheritdoc cref="TenantTables.Check" path="/exception"/>
+    public void SeparateTenants()
+    {
+        builder.SeparateTenants();
+        TenantTables.Check(builder.Projections.Tables);
+    }
+
     public void UseTiers(TierFactory tiers) => Tiers = tiers;
 
     /// <summary>Undoes tiers, the joining of a cluster with the services that it adds, and lookups in the container.</summary>
@@ -195,7 +203,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
         Add<IBookHost>(host => host);
         Add<IDaybook>(host => host);
         Add<Func<ReadModels>>(host => () => host.ReadModels);
-        Add<Func<TenantScope>>(host => () => host.Ambient.Scope);
+        Add<Func<TenantScope>>(host => () => host.Ambient.DataScope);
         Add(host => host.Streams);
         Add<IProjections>(host => new RoutedProjections(host));
         Add<IDeadLetters>(host => new AmbientDeadLetters(new RoutedDeadLetters(host), host.Ambient));

@@ -47,6 +47,13 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     /// <summary>Whether <see cref="TenantExtensions.ForTenant"/> works on a book.</summary>
     public static bool SeparatesTenants(IDaybook book) => ITenantHost.Behind(book) is not null;
 
+    /// <summary>Whether the application has declared tenants.</summary>
+    public static bool RequiresTenant(IBookHost host) => host.Ambient.IsRequired;
+
+    /// <summary>The book for data that belongs to no tenant, such as that of grains.</summary>
+    public static IDaybook WithoutTenant(IDaybook book, IBookHost host) =>
+        RequiresTenant(host) ? new TenantBook(book, host, default) : book;
+
     /// <summary>The book, limited to the tenant whose event is being handled, or else to that of the calling code.</summary>
     /// <param name="book">The book.</param>
     /// <param name="options">What the event passes on to commands; null outside of a reaction.</param>
@@ -61,7 +68,9 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
 
     /// <summary>The gateway for the commands that the calling code sends to a book.</summary>
     public CommandGateway For(IDaybook book) =>
-        (book is TenantBook own ? own.Scope : client.Models.Ambient.Scope) is { IsNone: false } tenant ? new(client, tenant) : this;
+        (book is TenantBook own ? own.Scope : client.Models.Ambient.DataScope) is { IsNone: false } tenant
+            ? new(client, tenant)
+            : this;
 
     /// <summary>A condition that holds for a set of versions, like the preconditions of HTTP.</summary>
     /// <param name="allowed">The versions that satisfy it; null for all but the excluded ones.</param>

@@ -91,6 +91,8 @@ internal sealed class RemoteBookHost(
             {
                 WaitAtOwner = (projection, position, token) => Client?.Partitions.ProjectedAsync(projection, position, token) ?? default,
                 ConfirmBook = Connection.ConfirmAsync,
+                Cursors = new(async token =>
+                    await CursorKeyQuery.AskAsync(await ConnectedAsync(token).ConfigureAwait(false), token).ConfigureAwait(false)),
                 Index = () => Client!.Replies.Index,
                 RequestTimeout = builder.Setup.Options.RequestTimeout,
             };

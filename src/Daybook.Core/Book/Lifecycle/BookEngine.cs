@@ -130,6 +130,9 @@ internal sealed class BookEngine
             await _stores.FindAsync(Storage, token).ConfigureAwait(false) is null || Plan.KeptOrders.Has(projection),
         IsFinalized = () => Level.Value >= BookLevels.V07,
         Storage = token => _stores.FindAsync(Storage, token),
+        Cursors = new(async token => await _stores.FindAsync(Storage, token).ConfigureAwait(false) is not { } stored
+            ? throw new DaybookException(ErrorCode.Unavailable, $"Cursors need the book's store, which is not open: {Storage.Why?.Message}")
+            : Level.Value >= BookLevels.V07 ? await CursorSecret.EstablishAsync(stored, token).ConfigureAwait(false) : null),
         HasRetention = Plan.Features.Services.OfType<IExpiresEvents>().Any(),
         ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
         WaitAtOwner = (projection, position, token) => Client!.Partitions.ProjectedAsync(projection, position, token),

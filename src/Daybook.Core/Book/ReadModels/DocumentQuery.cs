@@ -78,14 +78,17 @@ public sealed class DocumentQuery<TDocument>
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
         var query = Prepare(model);
         var cursors = new QueryCursor(typeof(TDocument), query.Declared, query.RunsInSink, ScopeOf(model).Prefix);
+        var cipher = string.IsNullOrEmpty(cursor) ? null : await CipherAsync(cancellationToken).ConfigureAwait(false);
         var after = string.IsNullOrEmpty(cursor)
             ? null
-            : await cursors.Read(cursor).RestoreAsync(query, cancellationToken).ConfigureAwait(false);
+            : await cursors.Read(cursor, cipher).RestoreAsync(query, cancellationToken).ConfigureAwait(false);
         var rows = await query.FindAsync(after, size + 1, cancellationToken).ConfigureAwait(false);
         return new DocumentPage<TDocument>(
             [.. rows.Take(size).Select(row => KeyValuePair.Create(row.Position.Key, row.Document))],
             rows.Count > size
-                ? cursors.Write(CursorPosition.Between(rows[size - 1].Position, rows[size].Position, query.Declared.Order))
+                ? cursors.Write(
+                    CursorPosition.Between(rows[size - 1].Position, rows[size].Position, query.Declared.Order),
+                    cipher ?? await CipherAsync(cancellationToken).ConfigureAwait(false))
                 : null);
     }
 
@@ -173,6 +176,17 @@ public sealed class DocumentQuery<TDocument>
     {
         ArgumentNullException.ThrowIfNull(property);
         return new(_model, _keyPrefix, _conditions, first.Add((property, isDescending)));
+    }
+
+    private async ValueTask<CursorCipher?> CipherAsync(CancellationToken cancellationToken)
+    {
+        var key = _model switch
+        {
+            InjectedReadModel<TDocument> injected => injected.Cursors,
+            AmbientReadModel<TDocument> opened => opened.Cursors,
+            _ => await CursorKey.BehindAsync(_model, cancellationToken).ConfigureAwait(false),
+        };
+        return await key.CipherAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>A wrapper hides its read model's scope, so that of the caller counts.</summary>

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Projections;
+using Daybook.Projections.Queries;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook;
@@ -18,6 +19,8 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
 
     /// <summary>In a scope it is this object, so that a singleton that keeps it does not keep its first caller's tenant.</summary>
     public IReadModel<TDocument> OfSink => scope().IsNone ? Chosen(source().Of<TDocument>()).OfSink : this;
+
+    public CursorKey Cursors => source().Plan.Site.Cursors;
 
     /// <summary>Lets a container inject the read model, for the book with a key or the one without.</summary>
     public static void Register(IServiceCollection services, string? key = null) =>
@@ -45,6 +48,7 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
     private async IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
         TenantScope tenant, string? from, bool descending, int limit, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        Cursors.Offer();
         var model = await OpenedAsync(tenant, cancellationToken).ConfigureAwait(false);
         await foreach (var document in model.QueryAsync(from, descending, limit, cancellationToken).ConfigureAwait(false))
             yield return document;

@@ -48,6 +48,9 @@ internal sealed partial class ProjectionRegistrations
     internal IReadOnlyList<Type> Classes =>
         [.. _all.Select(r => r.Class).Except([typeof(TimerTable), typeof(FailedTimers), typeof(TimerWriter)])];
 
+    /// <summary>The application's projections that write tables of their own, where nothing separates tenants.</summary>
+    internal IEnumerable<Type> Tables => _all.Where(r => r.Document is null).Select(r => r.Class).Where(ProjectionCode.IsOfApplication);
+
     /// <summary>Whether the commands of timers are sent.</summary>
     internal bool SendsTimers => _all.Exists(r => r.Class == typeof(TimerWriter));
 
@@ -88,6 +91,8 @@ internal sealed partial class ProjectionRegistrations
         {
             var projection = Make<TProjection>(parts);
             var type = projection.GetType();
+            if (parts.Models is { Ambient.IsRequired: true } && ProjectionCode.IsOfApplication(type))
+                TenantTables.Check([type]); // the container may have made another class than the registered one
             var writer = Checked(
                 ProjectionCode.IsOfApplication(type)
                     ? ComputedProjections.Open(

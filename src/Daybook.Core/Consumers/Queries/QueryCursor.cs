@@ -6,8 +6,8 @@ namespace Daybook.Projections.Queries;
 
 /// <summary>
 /// The cursors of one query. A cursor is Base64url of: the format, a hash of the query, the key, each sort value, a part for each shortened
-/// text, and a checksum. Release 0.2.0 reads format 1 and ignores those parts; format 2 marks a cursor that needs them. Anyone can compute
-/// the checksum, so the content is validated too.
+/// text, and a checksum. Release 0.2.0 reads format 1 and ignores those parts; format 2 marks a cursor that needs them. From level 0.7.0
+/// on, all of that is encrypted. Before, anyone can compute the checksum, so the content is validated too.
 /// </summary>
 /// <param name="document">The document type.</param>
 /// <param name="plan">The query as it was written.</param>
@@ -19,7 +19,7 @@ internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink
     private const byte SharingFormat = 2;
     private const int HashLength = 6;
 
-    public string Write(CursorPosition position)
+    public string Write(CursorPosition position, CursorCipher? cipher)
     {
         var content = Bytes(writer =>
         {
@@ -32,15 +32,17 @@ internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink
                 WriteShortened(writer, sort, text);
         });
         byte[] cursor = [.. content, .. Hash(content)];
-        return Base64Url.EncodeToString(cursor);
+        return Base64Url.EncodeToString(cipher?.Encrypt(cursor) ?? cursor);
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is damaged, or from another query.</exception>
-    public CursorPosition Read(string cursor)
+    public CursorPosition Read(string cursor, CursorCipher? cipher)
     {
         try
         {
             var bytes = Base64Url.DecodeFromChars(cursor);
+            if (cipher is not null)
+                bytes = cipher.Decrypt(bytes) ?? throw Damaged();
             if (bytes.Length <= 2 * HashLength || bytes[0] is not (Format or SharingFormat)
                 || !bytes.AsSpan().EndsWith(Hash(bytes[..^HashLength])))
                 throw Damaged();
@@ -131,5 +133,6 @@ internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink
     private static byte[] Hash(byte[] content) => SHA256.HashData(content)[..HashLength];
 
     private static DaybookException Damaged() => new(ErrorCode.InvalidArgument,
-        "The cursor is damaged. Pass the cursor of the previous page unchanged, or none for the first page.");
+        "The cursor is damaged, or is from another book or from before an upgrade. Pass the cursor of the previous page unchanged, or " +
+        "none for the first page.");
 }

@@ -43,8 +43,8 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     /// <summary>Makes one attempt as soon as a slot is free, and throws what the reaction throws.</summary>
     public async ValueTask CallAsync(ProjectedEvent projected, Delivery delivery, Slots slots, CancellationToken cancellationToken)
     {
-        AmbientTenant.LeaveAll(); // a dead letter is replayed in the context of whoever asked for it
         var book = await BookAsync(cancellationToken).ConfigureAwait(false);
+        book.Ambient.LeaveAll(); // a dead letter is replayed in the context of whoever asked for it
         using var slot = await slots.TakeAsync(WaitingEvents.StreamsOf(projected.Recorded), cancellationToken).ConfigureAwait(false);
         delivery.Began ??= time.GetTimestamp();
         if (!Concerns(projected))

@@ -14,17 +14,41 @@ internal sealed class AmbientTenant
     /// <summary>Whether the caller has entered or inherited a scope of any book.</summary>
     public static bool IsAnyEntered => s_innermost.Value is not null;
 
+    /// <summary>Whether the application has declared tenants, so that each call for data must choose a tenant or none.</summary>
+    public bool IsRequired { get; set; }
+
+    /// <summary>The scope of an administrative call, which is about the whole book unless it is in a tenant's scope.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the caller has outlived its tenant's scope.</exception>
     public TenantScope Scope => Find()?.Scope ?? default;
+
+    /// <summary>The scope of a call that reads or writes the application's data.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the caller has outlived its tenant's scope, or must
+    /// choose one and has not.</exception>
+    public TenantScope DataScope
+    {
+        get
+        {
+            var entry = Find();
+            var scope = entry?.Scope ?? default;
+            return !IsRequired || !scope.IsNone || entry is { IsChosen: true } ? scope : throw new DaybookException(
+                ErrorCode.InvalidArgument,
+                "This application separates tenants, but the calling code has no tenant. Map an endpoint on the group of " +
+                "MapDaybook(..., options => options.SeparateTenants(...)). In a job or subscriber, make the call inside " +
+                "'using (book.EnterTenant(name))'. To read all tenants, or use data of no tenant, make it inside " +
+                "'using (book.LeaveTenant())'.");
+        }
+    }
 
     /// <summary>The scope that is in force; null if none was entered, or it has ended.</summary>
     public TenantScope? Active => Find() is { HasEnded: false } entry ? entry.Scope : null;
 
     /// <summary>Begins the engine's own work, which must not inherit the scope of whoever happened to start it. It holds until the calling
     /// async method returns.</summary>
-    public static void LeaveAll()
+    public void LeaveAll()
     {
-        if (s_innermost.Value is not null)
+        if (IsRequired)
+            s_innermost.Value = new Entry(this, null, default, null);
+        else if (s_innermost.Value is not null)
             s_innermost.Value = null;
     }
 
@@ -43,6 +67,14 @@ internal sealed class AmbientTenant
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "This operation affects all tenants, but the calling code runs in one tenant's scope. If that is intended, make the call " +
                 "inside 'using (book.LeaveTenant())'.");
+    }
+
+    /// <summary>The same for a call that reads the data of all tenants.</summary>
+    /// <exception cref="DaybookException">As for <see cref="RequireNone"/> and <see cref="DataScope"/>.</exception>
+    public void RequireAllData()
+    {
+        if (!DataScope.IsNone)
+            RequireNone();
     }
 
     private Entry? Find()
@@ -68,6 +100,9 @@ internal sealed class AmbientTenant
 
         public bool HasEnded => _hasEnded;
 
+        /// <summary>False for the scope of a request, which may have no tenant because none was found.</summary>
+        public bool IsChosen { get; } = find is null;
+
         /// <summary>Work that outlives its scope may be a shared loop that one tenant's request happened to start. Keeping the tenant
         /// would misdirect the work of others, and dropping it would serve all tenants, so it fails.</summary>
         public TenantScope Scope
@@ -89,10 +124,10 @@ internal sealed class AmbientTenant
             (_find, _previous) = (null, null);
         }
 
-        private static TenantScope Outside(Func<TenantScope> lookUp)
+        private TenantScope Outside(Func<TenantScope> lookUp)
         {
             var entered = s_innermost.Value;
-            s_innermost.Value = null;
+            s_innermost.Value = new Entry(Owner, null, default, null);
             try
             {
                 return lookUp();

@@ -1,5 +1,6 @@
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Projections.Queries;
 
 namespace Daybook.Projections;
 
@@ -43,6 +44,9 @@ internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
 
     /// <summary>In a client, returns the id of its book once the silos have confirmed it, or throws. Null in other processes.</summary>
     public Func<CancellationToken, ValueTask<Guid>>? ConfirmBook { get; init; }
+
+    /// <summary>Encrypts the cursors of queries.</summary>
+    public CursorKey Cursors { get; init; } = CursorKey.None;
 
     /// <summary>Null in a client.</summary>
     public ProjectionLeads? Leads { get; init; }

@@ -8,7 +8,7 @@ internal sealed class AmbientDeadLetters(IDeadLetters all, AmbientTenant ambient
 {
     public async ValueTask<IReadOnlyList<DeadLetter>> ListAsync(string? reaction = null, CancellationToken cancellationToken = default)
     {
-        var scope = ambient.Scope;
+        var scope = ambient.DataScope;
         return [.. (await all.ListAsync(reaction, cancellationToken).ConfigureAwait(false)).Where(letter => scope.Contains(letter.Stream))];
     }
 
@@ -20,5 +20,6 @@ internal sealed class AmbientDeadLetters(IDeadLetters all, AmbientTenant ambient
         string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken = default) =>
         all.DropAsync(reaction, Stored(stream), version, cancellationToken);
 
-    private StreamId Stored(StreamId stream) => ambient.Scope is var scope && scope.Contains(stream) ? stream : scope.Qualify(stream);
+    private StreamId Stored(StreamId stream) =>
+        ambient.DataScope is var scope && scope.Contains(stream) ? stream : scope.Qualify(stream);
 }

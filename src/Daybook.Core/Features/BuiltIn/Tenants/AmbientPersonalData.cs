@@ -14,5 +14,5 @@ internal sealed class AmbientPersonalData(ITenantHost host) : IPersonalData
         For(subject).EventsOfAsync(subject, cancellationToken);
 
     private IPersonalData For(StreamId subject) =>
-        host.Ambient.Scope is var scope && scope.Contains(subject) ? host.AllPersonalData : new TenantPersonalData(host, scope);
+        host.Ambient.DataScope is var scope && scope.Contains(subject) ? host.AllPersonalData : new TenantPersonalData(host, scope);
 }

@@ -6,21 +6,24 @@ using Daybook.Projections.Queries;
 namespace Daybook.Core.Features;
 
 /// <summary>The read model that an opened book hands out. Each call works in the scope of its caller.</summary>
-internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, AmbientTenant ambient) : IQueryableReadModel<TDocument>
+internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, AmbientTenant ambient, CursorKey cursors)
+    : IQueryableReadModel<TDocument>
     where TDocument : class
 {
-    public IReadModel<TDocument> OfSink => ambient.Scope.IsNone ? all.OfSink : this;
+    public IReadModel<TDocument> OfSink => ambient.DataScope.IsNone ? all.OfSink : this;
 
     public JsonSerializerOptions Json => Queried.Json;
 
     public bool SupportsChoices => Queried.SupportsChoices;
 
+    public CursorKey Cursors => cursors;
+
     /// <summary>The read model in the caller's scope.</summary>
-    public IReadModel<TDocument> Current => TenantReadModel<TDocument>.Of(all, ambient.Scope, acceptsStoredKeys: true);
+    public IReadModel<TDocument> Current => TenantReadModel<TDocument>.Of(all, ambient.DataScope, acceptsStoredKeys: true);
 
     private IQueryableReadModel<TDocument> Queried => Current as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(Current);
 
-    public IReadModel<TDocument> AllowStale() => new AmbientReadModel<TDocument>(all.AllowStale(), ambient);
+    public IReadModel<TDocument> AllowStale() => new AmbientReadModel<TDocument>(all.AllowStale(), ambient, cursors);
 
     public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         Current.GetAsync(key, cancellationToken);
@@ -29,8 +32,11 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
         IReadOnlyCollection<string> keys, CancellationToken cancellationToken = default) => Current.GetManyAsync(keys, cancellationToken);
 
     public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
-        string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
-        Current.QueryAsync(from, descending, limit, cancellationToken);
+        string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default)
+    {
+        cursors.Offer();
+        return Current.QueryAsync(from, descending, limit, cancellationToken);
+    }
 
     public ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
         QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>

@@ -10,7 +10,7 @@ internal sealed class AmbientStreams(ITenantHost host) : IEventStore, ITransacti
 
     public CancellationToken Stopping => TransactionExtensions.StoreOf(host.AllStreams).Stopping;
 
-    private IEventStore Current => host.Ambient.Scope is { IsNone: false } scope ? new TenantStreams(host, scope) : host.AllStreams;
+    private IEventStore Current => host.Ambient.DataScope is { IsNone: false } scope ? new TenantStreams(host, scope) : host.AllStreams;
 
     public ValueTask<Outcome> AppendAsync(
         StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
@@ -20,7 +20,7 @@ internal sealed class AmbientStreams(ITenantHost host) : IEventStore, ITransacti
     public IAsyncEnumerable<RecordedEvent> ReadAsync(
         StreamId stream, StreamVersion? from = null, ReadDirection direction = ReadDirection.Forwards,
         CancellationToken cancellationToken = default) =>
-        (host.Ambient.Scope.Contains(stream) ? host.AllStreams : Current).ReadAsync(stream, from, direction, cancellationToken);
+        (host.Ambient.DataScope.Contains(stream) ? host.AllStreams : Current).ReadAsync(stream, from, direction, cancellationToken);
 
     public IAsyncEnumerable<BookEvent> ReadAllAsync(
         BookPosition? from = null, EventFilter? filter = null, CancellationToken cancellationToken = default) =>
@@ -50,7 +50,7 @@ internal sealed class AmbientStreams(ITenantHost host) : IEventStore, ITransacti
 
     public ValueTask<(TransactionReaders Readers, CurrentModel Models)> TransactionsAsync(CancellationToken cancellationToken)
     {
-        host.Ambient.RequireNone();
+        host.Ambient.RequireAllData();
         return TransactionExtensions.StoreOf(host.AllStreams).TransactionsAsync(cancellationToken);
     }
 }

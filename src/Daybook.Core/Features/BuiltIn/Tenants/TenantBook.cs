@@ -15,7 +15,7 @@ public sealed class TenantBook : IDaybook
 
     /// <param name="book">The host, or the application's wrapper of it.</param>
     /// <param name="host">The host.</param>
-    /// <param name="scope">The scope that each call enters.</param>
+    /// <param name="scope">The scope that each call enters. Only Daybook's own code uses a view without a tenant.</param>
     internal TenantBook(IDaybook book, ITenantHost host, TenantScope scope) => (_book, Host, Scope) = (book, host, scope);
 
     /// <summary>The tenant's name.</summary>
@@ -25,7 +25,7 @@ public sealed class TenantBook : IDaybook
     /// Reads, appends to and subscribes to this tenant's event streams directly. Stream names must have the form <c>category/key</c>, such
     /// as <c>account/alice</c>.
     /// </summary>
-    public IEventStore Streams => field ??= new TenantStreams(Host, Scope);
+    public IEventStore Streams => field ??= Scope.IsNone ? Host.AllStreams : new TenantStreams(Host, Scope);
 
     /// <summary>Finds and erases personal data in this tenant's events.</summary>
     public IPersonalData PersonalData => field ??= new TenantPersonalData(Host, Scope);

@@ -47,7 +47,7 @@ internal sealed class FailedTimers : IReaction
 
     private static async ValueTask<Outcome?> DecideAsync(StoredCommand command, IDaybook book, CancellationToken cancellationToken)
     {
-        AmbientTenant.LeaveAll(); // the stored command has its scope and its recorded id
+        ITenantHost.Behind(book)?.Ambient.LeaveAll(); // the stored command has its scope and its recorded id
         Outcome outcome;
         try
         {

@@ -13,6 +13,7 @@ internal static class TimerMark
     /// <summary>Records the mark, unless it may be among the latest events of the partition's own stream.</summary>
     public static async Task SetAsync(IReactingBook book, PartitionId partition, CancellationToken cancellationToken)
     {
+        book.Ambient.LeaveAll();
         var events = book.Streams.ReadAsync(book.OwnStreamIn(partition), null, ReadDirection.Backwards, cancellationToken);
         if (await IsInAsync(events.Take(MostSearched), cancellationToken).ConfigureAwait(false) != false)
             return;

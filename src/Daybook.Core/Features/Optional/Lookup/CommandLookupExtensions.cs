@@ -87,7 +87,7 @@ public static class CommandLookupExtensions
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{book.GetType().Name}' cannot look up commands. Use the book that Daybook opened or injected, or a wrapper whose " +
                 $"{nameof(IDaybook.Streams)} returns that book's event store.");
-        var scope = own?.Scope ?? host.Ambient.Scope;
+        var scope = own?.Scope ?? host.Ambient.DataScope;
         return (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false), scope);
     }
 }

@@ -19,7 +19,7 @@ public sealed class OutboxDraft
         ArgumentNullException.ThrowIfNull(command);
         var host = ((book as TenantBook)?.Host ?? ITenantHost.Behind(book)) as IBookHost ?? throw new DaybookException(
             ErrorCode.InvalidArgument, "The outbox needs an opened or injected book, or a wrapper that forwards its Streams.");
-        var scope = (book as TenantBook)?.Scope ?? host.Ambient.Scope;
+        var scope = (book as TenantBook)?.Scope ?? host.Ambient.DataScope;
         options = CallerDefaults.Fill(options);
         (_host, _outbox, Options) = (host, outbox, options);
         Id = id ?? new CommandId(Guid.CreateVersion7(Site.Clock.GetUtcNow()));

@@ -1,5 +1,4 @@
 using Daybook.Core.Common;
-using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Diagnostics;
 
@@ -12,7 +11,7 @@ internal sealed class OutboxSender(BookClient client)
     /// <exception cref="Exception">The attempt failed for a transient reason, and may have taken effect.</exception>
     public async Task<OutboxLetter?> SendAsync(OutboxEntry entry, CommandId id, CancellationToken cancellationToken)
     {
-        AmbientTenant.LeaveAll(); // the entry has its scope and its recorded id
+        client.Models.Ambient.LeaveAll(); // the entry has its scope and its recorded id
         using var cause = CommandCause.Enter(entry.Cause());
         try
         {
