@@ -48,8 +48,7 @@ public static class ReplicaExtensions
             SiloExtensions.StartBookFirst(services);
             AddSilo(services, options);
             AddMembership(services, book);
-            AddParticipant<ReplicaTrust>(services, book);
-            services.AddSingleton<IPostConfigureOptions<SiloConnectionOptions>, ReplicaTls>();
+            SiloExtensions.Secure(services, book, isReplica: true);
         });
         if (options.SpreadPartitions)
             SiloExtensions.Spread(book);

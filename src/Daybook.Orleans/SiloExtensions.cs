@@ -4,11 +4,13 @@ using Daybook.Orleans.Grains;
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Replicas;
 using Daybook.Orleans.Routing;
+using Daybook.Orleans.Security;
 using Daybook.Orleans.Supervision;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Metadata;
 
@@ -26,6 +28,8 @@ public static class SiloExtensions
     /// other silos get no partitions.</para>
     /// <para>Partitions move when silos join or leave. Commands sent during a move are retried with the same id, up to
     /// <see cref="DaybookOptions.RequestTimeout"/>.</para>
+    /// <para>Silos authenticate each other with a certificate that is kept in the book, unless the application has its own mutual TLS. A
+    /// gateway that other machines can reach needs such TLS, or <see cref="TrustNetwork"/>.</para>
     /// </remarks>
     /// <example>
     /// <code>
@@ -44,12 +48,36 @@ public static class SiloExtensions
                     "machine.");
             StartBookFirst(services);
             services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAdmission>();
-            if (BuildTool.IsRunning)
-                DeferredSilo.AddTo(services);
+            Secure(services, book, isReplica: false);
+            if (BuildTool.IsRunning || services.Any(service => service.ServiceType == typeof(ILocalSiloDetails)))
+                DeferredSilo.AddTo(services, provider => provider.GetRequiredService<ReplicaTls>().Refusal);
         });
         Spread(book);
         return book;
     }
+
+    /// <summary>
+    /// Declares that only the application's own processes can reach these ports of the silo, so they need no authentication. Anyone who
+    /// does reach one can run any command and read any data.
+    /// </summary>
+    /// <param name="book">A book that runs on silos or replicas.</param>
+    /// <param name="ports"><see cref="OrleansPorts.Gateway"/> admits Orleans clients without TLS, and <see cref="OrleansPorts.Silo"/> silos
+    /// that do not have the book.</param>
+    public static DaybookBuilder TrustNetwork(this DaybookBuilder book, OrleansPorts ports)
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        book.Setup.AddServices((services, _) => services.AddSingleton(new TrustedNetwork(ports)));
+        return book;
+    }
+
+    /// <summary>Closes the ports of a silo or replica to strangers.</summary>
+    internal static void Secure(IServiceCollection services, DaybookBuilder book, bool isReplica) => services
+        .AddSingleton(provider => new SiloPorts(provider, isReplica))
+        .AddSingleton<IConfigurationValidator>(provider => provider.GetRequiredService<SiloPorts>())
+        .AddSingleton(provider => Create<ReplicaTrust>(provider, book.Scheduler))
+        .AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<ReplicaTrust>())
+        .AddSingleton<ReplicaTls>()
+        .AddSingleton<IPostConfigureOptions<SiloConnectionOptions>>(provider => provider.GetRequiredService<ReplicaTls>());
 
     /// <summary>Spreads the partitions of a book over the silos.</summary>
     internal static void Spread(DaybookBuilder book)

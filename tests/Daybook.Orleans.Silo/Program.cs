@@ -61,7 +61,7 @@ builder.UseOrleans(silo => silo
 if (args.Length > 6)
     builder.AddDaybook(book =>
     {
-        book.UsePurses(zooKeeper, cluster).OnSilos();
+        book.UsePurses(zooKeeper, cluster).OnSilos().TrustNetwork(OrleansPorts.Gateway); // it may listen in a network namespace
         if (args[6] is not "")
             book.UsePurseConsumers(args[6]);
         if (args.Length > 7 && args[7] is not "")

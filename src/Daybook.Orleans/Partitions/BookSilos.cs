@@ -27,6 +27,13 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
     /// <summary>Whether an active silo lacks the book.</summary>
     public bool HasOthers() => members.CurrentSnapshot.Members.Values.Count(member => member.Status == SiloStatus.Active) > Active().Count;
 
+    /// <summary>An active silo that is known to lack the book; null if there is none.</summary>
+    public SiloAddress? AnyWithoutBook()
+    {
+        var known = AllActive().Where(manifests.Current.Silos.ContainsKey).ToList();
+        return known.Except(WithBook(known)).FirstOrDefault();
+    }
+
     /// <summary>Those among the silos on which Orleans could place a grain.</summary>
     /// <exception cref="OrleansException">There are none.</exception>
     public SiloAddress[] Among(IEnumerable<SiloAddress> silos) => WithBook(silos).ToArray() is { Length: > 0 } found

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Orleans.Replicas;
 
 /// <summary>
-/// Starts a replica's silo, which needs the book's store. While the book waits for an operator, the silo starts in the background, so
+/// Starts a silo, which needs the book's store. While the book waits for an operator, the silo starts in the background, so
 /// that the host opens its ports and can report the stop. Unless the application has added the silo itself, it follows the book: it starts
 /// at the first call of an earlier hosted service, and stops after all of them.
 /// </summary>
@@ -20,17 +20,21 @@ internal sealed partial class DeferredSilo(
     : IHostedService, IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_abortTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ILogger _log = SafeLogger.Of(log);
     private readonly CancellationTokenSource _abort = new();
     private readonly Lock _lock = new();
     private Task? _starting;
     private Task? _stopping;
+    private Func<DaybookException?>? _refusal;
     private bool _followsBook;
 
     /// <summary>Adds a silo unless the application has, and wraps its hosted service. Under a build tool, that service is removed, so that
     /// the silo joins no cluster.</summary>
-    public static void AddTo(IServiceCollection services)
+    /// <param name="services">The container.</param>
+    /// <param name="refusal">Returns an error that ends the start, which Orleans would otherwise retry for minutes.</param>
+    public static void AddTo(IServiceCollection services, Func<IServiceProvider, DaybookException?>? refusal = null)
     {
         var isApplications = services.Any(service => service.ServiceType == typeof(ILocalSiloDetails));
         services.AddOrleans(static _ => { });
@@ -47,6 +51,7 @@ internal sealed partial class DeferredSilo(
         {
             var deferred = ActivatorUtilities.CreateInstance<DeferredSilo>(
                 provider, ActivatorUtilities.CreateInstance(provider, original.ImplementationType!));
+            deferred._refusal = () => refusal?.Invoke(provider);
             if (!isApplications)
                 deferred.FollowBook();
             return deferred;
@@ -63,6 +68,12 @@ internal sealed partial class DeferredSilo(
             {
                 _ = FinishAsync(starting);
                 return;
+            }
+            if (_refusal?.Invoke() is { } refusal)
+            {
+                _abort.Cancel();
+                await starting.WaitAsync(s_abortTimeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw refusal;
             }
             await starting.WaitAsync(s_interval, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -122,6 +133,6 @@ internal sealed partial class DeferredSilo(
         application.StopApplication();
     }
 
-    [LoggerMessage(1448, LogLevel.Critical, "This host is stopping, because its replica could not start after the book was resumed")]
+    [LoggerMessage(1448, LogLevel.Critical, "This host is stopping, because its silo could not start after the book was resumed")]
     private partial void LogFailed(Exception? failure);
 }

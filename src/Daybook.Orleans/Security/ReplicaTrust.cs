@@ -1,7 +1,9 @@
 using System.Security.Cryptography.X509Certificates;
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Jobs;
+using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Relay;
 using Daybook.Orleans.Supervision;
 using Daybook.Scheduling;
@@ -9,14 +11,20 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Orleans.Security;
 
-/// <summary>Which connections a replica allows.</summary>
-/// <param name="Certificate">What both ends must present; null while the replica starts, and allows none.</param>
+/// <summary>Which connections a replica or silo allows. While it starts, it has no certificate and is not open, so it allows none.
+/// </summary>
+/// <param name="Certificate">What both ends must present.</param>
 /// <param name="Ended">Cancelled when other terms apply.</param>
-internal sealed record Terms(X509Certificate2? Certificate, CancellationToken Ended);
+internal sealed record Terms(X509Certificate2? Certificate, CancellationToken Ended)
+{
+    /// <summary>Whether connections are not authenticated, because silos of 0.6.0 may be running.</summary>
+    public bool IsOpen { get; init; }
+}
 
-/// <summary>Follows the book's secret. While the coordinator is down, the last terms stay in force.</summary>
+/// <summary>Follows the book's level and secret. While the coordinator is down, the last terms stay in force.</summary>
 internal sealed partial class ReplicaTrust(
-    IBookHost host, Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<ReplicaTrust> log)
+    IBookHost host, SiloPorts ports, Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<ReplicaTrust> log,
+    BookSilos? silos = null)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
@@ -63,6 +71,8 @@ internal sealed partial class ReplicaTrust(
 
     private async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (!ports.UsesCertificate)
+            return;
         var book = host.Node;
         while (!await TryReadAsync(book, cancellationToken).ConfigureAwait(false))
             await scheduler.DelayAsync(s_longestWait, time, cancellationToken).ConfigureAwait(false);
@@ -77,7 +87,11 @@ internal sealed partial class ReplicaTrust(
     {
         _read.Mark();
         await ReadAsync(book, stopping).ConfigureAwait(false);
-        return NextRun.After(s_interval);
+        return _terms.IsOpen && book.Level.Value >= BookLevels.V07 && silos?.AnyWithoutBook() is { } other
+            ? NextRun.Blocked(
+                $"The silos stay open to anyone, and none can restart, because the one at {other.Endpoint} lacks the book. " +
+                SiloPorts.Remedy, s_interval)
+            : NextRun.After(s_interval);
     }
 
     /// <summary>The book uses the same coordinator, and logs its outages.</summary>
@@ -103,12 +117,25 @@ internal sealed partial class ReplicaTrust(
     private async Task ReadAsync(BookNode book, CancellationToken cancellationToken)
     {
         var coordinator = await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false);
+        if (!ports.IsReplica && await StaysOpenAsync(book, cancellationToken).ConfigureAwait(false))
+        {
+            _terms = new Terms(null, _ended.Token) { IsOpen = true };
+            return;
+        }
         var secret = await ReplicaSecret.EstablishAsync(coordinator, book.Book, cancellationToken).ConfigureAwait(false);
         if (_secret.AsSpan().SequenceEqual(secret.Certificate))
             return;
         await ApplyAsync(secret.Load()).ConfigureAwait(false);
         _secret = secret.Certificate!;
         LogSecured(_terms.Certificate!.Thumbprint);
+    }
+
+    /// <summary>Finalizing finds no silo without the book, because that holds no lease. It must not be cut off while it runs.</summary>
+    private async ValueTask<bool> StaysOpenAsync(BookNode book, CancellationToken cancellationToken)
+    {
+        if (book.Level.Value < BookLevels.V07)
+            await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        return book.Level.Value < BookLevels.V07 || (_terms.IsOpen && silos?.AnyWithoutBook() is not null);
     }
 
     /// <summary>Closes the connections that were made on the old terms. Orleans connects again.</summary>
@@ -123,9 +150,9 @@ internal sealed partial class ReplicaTrust(
     }
 
     [LoggerMessage(1445, LogLevel.Information,
-        "Connections between replicas are authenticated and encrypted with certificate {Thumbprint}")]
+        "Connections between replicas or silos are authenticated and encrypted with certificate {Thumbprint}")]
     private partial void LogSecured(string thumbprint);
 
-    [LoggerMessage(1446, LogLevel.Error, "The secret of the replicas could not be read: {Reason}")]
+    [LoggerMessage(1446, LogLevel.Error, "The secret of the replicas or silos could not be read: {Reason}")]
     private partial void LogUnread(string reason);
 }

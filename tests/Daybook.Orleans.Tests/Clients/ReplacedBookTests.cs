@@ -18,7 +18,7 @@ public sealed class ReplacedBookTests(ITestOutputHelper output) : ClusterTest(ou
     public async Task Clients_ask_for_a_restart_and_never_read_the_documents_of_the_old_book()
     {
         await using var postgres = await PostgresServer.StartAsync();
-        await using var cluster = new MemoryCluster(book => book.UsePurseTotals(postgres.ConnectionString));
+        await using var cluster = new MemoryCluster(book => book.UsePurseTotals(postgres.ConnectionString)) { Trusted = OrleansPorts.Silo };
         var (inSilo, old) = (await cluster.AddClientSiloAsync(), await cluster.AddAsync());
         IHost[] clients = [inSilo, await cluster.ConnectAsync(through: 0)];
         var filled = Assert.IsType<Outcome.Accepted>(await FillAsync(old));
@@ -48,7 +48,8 @@ public sealed class ReplacedBookTests(ITestOutputHelper output) : ClusterTest(ou
     [Fact, Soak]
     public async Task Silo_without_its_store_keeps_no_client_from_connecting()
     {
-        await using var cluster = await MemoryCluster.StartAsync(1);
+        await using var cluster = new MemoryCluster { Trusted = OrleansPorts.Silo };
+        await cluster.AddAsync();
         await cluster.AddAsync(book => book.UseLedgers(_ => throw new DaybookException(ErrorCode.Unavailable, "The store is down.")));
 
         foreach (var client in new[] { await cluster.ConnectAsync(through: 1), await cluster.AddClientSiloAsync() })

@@ -10,7 +10,7 @@ using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
-/// <summary>A silo that is a member of the cluster, and cannot serve its book.</summary>
+/// <summary>A silo that is a member of a cluster on a trusted network, and cannot serve its book.</summary>
 public sealed class BadSiloTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>On a busy machine the other silo may respond too late for the start to fail. The host is then stopped.</summary>
@@ -90,7 +90,8 @@ public sealed class BadSiloTests(ITestOutputHelper output) : ClusterTest(output)
 
     private static async Task<MemoryCluster> StartAsync()
     {
-        var cluster = await MemoryCluster.StartAsync(silos: 1);
+        var cluster = new MemoryCluster { Trusted = OrleansPorts.Silo };
+        await cluster.AddAsync();
         await Wait.UntilAsync(() => MemoryCluster.OwnedBy(cluster.Silos[0]) == 8, "the first silo has all partitions");
         return cluster;
     }

@@ -39,7 +39,7 @@ public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest
         var isChanged = false;
         await using var cluster = new MemoryCluster(book => _ = isChanged
             ? book.UsePostgresProjections(postgres.ConnectionString).AddProjection<DoubledTotals, PurseTotal>()
-            : book.UsePurseTotals(postgres.ConnectionString));
+            : book.UsePurseTotals(postgres.ConnectionString)) { Trusted = OrleansPorts.Silo };
         await cluster.AddPlainAsync();
         var old = await cluster.AddAsync();
         var client = await cluster.ConnectAsync();

@@ -35,6 +35,14 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
     /// <summary>Set it to a list, and clients reach each silo's gateway through a proxy that is added there.</summary>
     public List<FaultProxy>? GatewayProxies { get; init; }
 
+    /// <summary>Set it to <see cref="OrleansPorts.Silo"/> for members that lack the book or its store.</summary>
+    public OrleansPorts Trusted { get; init; }
+
+    public string Environment { get; init; } = Environments.Production;
+
+    /// <summary>Adds to the services of each silo.</summary>
+    public Action<IServiceCollection>? Services { get; init; }
+
     /// <summary>The book of each silo.</summary>
     public IReadOnlyList<IHost> Silos => _silos;
 
@@ -50,7 +58,7 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
     /// <param name="differently">Makes its book another one.</param>
     public Task<IHost> AddAsync(Action<DaybookBuilder>? differently = null) => AddSiloAsync(builder => builder.AddDaybook(book =>
     {
-        Messages.Join(UseStores(Configure(book)).OnSilos());
+        Messages.Join(UseStores(Configure(book)).OnSilos().TrustNetwork(Trusted));
         differently?.Invoke(book);
     }));
 
@@ -69,12 +77,13 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
         GatewayProxies?.Add(FaultProxy.Start(gateway));
         var advertised = GatewayProxies?[^1].Port ?? gateway;
         _gateways.Add(advertised);
-        var builder = Host.CreateApplicationBuilder();
+        var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { EnvironmentName = Environment });
         _log.Capture(builder.Logging, $"silo {_gateways.Count - 1} (port {silo})");
         builder.UseOrleans(options => options
             .UseLocalhostClustering(silo, advertised, new IPEndPoint(IPAddress.Loopback, _primary))
             .Configure<EndpointOptions>(endpoints => endpoints.GatewayListeningEndpoint = new IPEndPoint(IPAddress.Loopback, gateway))
             .Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(5)));
+        Services?.Invoke(builder.Services);
         add(builder);
         var host = builder.Build();
         try

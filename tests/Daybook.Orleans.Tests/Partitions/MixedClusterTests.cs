@@ -13,7 +13,10 @@ public sealed class MixedClusterTests(ITestOutputHelper output) : ClusterTest(ou
     [Fact, Soak]
     public async Task Silo_without_the_book_gets_no_partition_and_passes_on_the_requests_of_clients()
     {
-        await using var cluster = new MemoryCluster(book => book.Configure(options => options.RequestTimeout = Wait.Limit));
+        await using var cluster = new MemoryCluster(book => book.Configure(options => options.RequestTimeout = Wait.Limit))
+        {
+            Trusted = OrleansPorts.Silo,
+        };
         await cluster.AddPlainAsync();
         var silo = await cluster.AddAsync();
         await Wait.UntilAsync(() => MemoryCluster.OwnedBy(silo) == 8, "the silo with the book owns all partitions");

@@ -43,7 +43,7 @@ public sealed class ProviderLifecycleTests
     public async Task Silo_without_the_book_stores_what_its_grains_write_while_it_stops()
     {
         await using var silos = new GrainSilos();
-        await silos.AddAsync(book => book.UseMemory().OnSilos());
+        await silos.AddAsync(book => book.UseMemory().OnSilos().TrustNetwork(OrleansPorts.Silo));
         var client = await silos.AddClientAsync();
         await ChangeAsync(client.Services.GetRequiredService<IGrainFactory>());
 

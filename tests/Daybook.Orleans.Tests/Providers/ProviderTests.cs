@@ -57,7 +57,7 @@ public sealed class MixedClusterProviderTests(MixedClusterProviderTests.Shared s
             var silos = new GrainSilos { Store = bookies };
             await silos.AddClientAsync();
             for (var i = 0; i < 2; i++)
-                await silos.AddAsync(book => book.UseBookKeeper(bookies.ConnectString).OnSilos());
+                await silos.AddAsync(book => book.UseBookKeeper(bookies.ConnectString).OnSilos().TrustNetwork(OrleansPorts.Silo));
             return silos;
         }
     }

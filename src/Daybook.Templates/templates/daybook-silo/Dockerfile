@@ -10,5 +10,5 @@ COPY --from=build /app .
 # The image has no Kerberos library, and Npgsql prints an error when it looks for one.
 ENV PGGSSENCMODE=Disable
 USER $APP_UID
-EXPOSE 8080 11111 30000
+EXPOSE 8080 11111
 ENTRYPOINT ["./App.1"]

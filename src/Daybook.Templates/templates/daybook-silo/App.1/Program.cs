@@ -12,7 +12,8 @@ builder.UseOrleans(silo => silo
     .Configure<EndpointOptions>(options =>
     {
         options.SiloPort = builder.Configuration.GetValue("Silo:SiloPort", options.SiloPort);
-        options.GatewayPort = builder.Configuration.GetValue("Silo:GatewayPort", options.GatewayPort);
+        // Silos authenticate each other with a certificate that is kept in the book. Orleans clients would need UseTls.
+        options.GatewayPort = 0;
         if (builder.Configuration["Silo:AdvertisedIPAddress"] is { Length: > 0 } address)
             options.AdvertisedIPAddress = IPAddress.Parse(address);
     }));

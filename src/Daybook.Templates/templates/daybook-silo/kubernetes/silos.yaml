@@ -35,8 +35,6 @@ spec:
               containerPort: 8080
             - name: silo
               containerPort: 11111
-            - name: gateway
-              containerPort: 30000
           env:
             - name: ZooKeeper
               value: app-1-zookeeper-0.app-1-zookeeper:2181,app-1-zookeeper-1.app-1-zookeeper:2181,app-1-zookeeper-2.app-1-zookeeper:2181
