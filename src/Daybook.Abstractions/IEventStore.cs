@@ -53,8 +53,8 @@ public interface IEventStore
     /// <param name="filter">The events to read, or null for all.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException">The position belongs to another book (<see cref="ErrorCode.OtherBook"/>), events after it were
-    /// truncated (<see cref="ErrorCode.Truncated"/>), or it lies beyond the head (<see cref="ErrorCode.InvalidArgument"/>,
-    /// as for a filter that no event can pass).</exception>
+    /// truncated or have expired (<see cref="ErrorCode.Truncated"/>), or it lies beyond the head
+    /// (<see cref="ErrorCode.InvalidArgument"/>, as for a filter that no event can pass).</exception>
     IAsyncEnumerable<BookEvent> ReadAllAsync(BookPosition? from = null, EventFilter? filter = null,
         CancellationToken cancellationToken = default);
 
@@ -82,10 +82,10 @@ public interface IEventStore
     /// The events to read, or null for all. All subscribers must use the same filter, except that types may be added.
     /// </param>
     /// <param name="from">Where the first subscriber of the name begins; null for the first event that is kept.
-    /// Later it has no effect.</param>
+    /// Later it has no effect. It is required while an idle subscription has the same filter, since that may be the former name.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException">As for <see cref="ReadAllAsync"/>. <see cref="ErrorCode.InvalidArgument"/> also when the name has
-    /// another filter.</exception>
+    /// another filter, or the loop reads ahead.</exception>
     /// <example>
     /// <code>
     /// await foreach (var delivered in book.Streams.SubscribeAsync("audit", cancellationToken: cancellationToken))

@@ -29,6 +29,8 @@ internal sealed class EventEndpoint(EventFilter? filter)
             throw new DaybookException(ErrorCode.Overloaded,
                 "The server has no memory for another event stream. Retry later, or raise its option MemoryBudget.");
         await CheckAsync(context, from, context.RequestAborted).ConfigureAwait(false);
+        if (from is not null && filter is not { SkipsExpired: true })
+            await CheckExpiryAsync(streams, from, context.RequestAborted).ConfigureAwait(false);
         return stream;
     }
 
@@ -40,12 +42,27 @@ internal sealed class EventEndpoint(EventFilter? filter)
         var streams = ServedBook.WholeOf(context).Streams;
         try
         {
-            await foreach (var _ in streams.ReadAllAsync(from, cancellationToken: cancellationToken).ConfigureAwait(false))
+            await foreach (var _ in streams.ReadAllAsync(from, new() { SkipsExpired = true }, cancellationToken).ConfigureAwait(false))
                 return;
         }
         catch (DaybookException e) when (e.Code == ErrorCode.OtherBook)
         {
             throw new HttpProblemException(StatusCodes.Status410Gone, "Gone", e.Message);
+        }
+    }
+
+    /// <summary>Expired events are the oldest, so they are found soon. The first selected event may be far away.</summary>
+    private async Task CheckExpiryAsync(IEventStore streams, BookPosition from, CancellationToken cancellationToken)
+    {
+        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(1), TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            await streams.ReadAllAsync(from, filter, either.Token).AnyAsync(either.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The stream ends if it meets such events later.
         }
     }
 }

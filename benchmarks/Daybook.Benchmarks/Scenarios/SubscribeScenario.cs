@@ -27,7 +27,7 @@ internal sealed class SubscribeScenario : IScenario
             cpu = Math.Min(cpu, (Environment.CpuUsage.TotalTime - before).TotalMicroseconds / events);
         }
         var shared = Stopwatch.StartNew();
-        await CatchUpAsync(book.Streams.SubscribeAsync("bench"), events);
+        await CatchUpAsync(book.Streams.SubscribeAsync("bench").Select(each => each.Recorded), events);
         var named = events / shared.Elapsed.TotalSeconds;
         var tail = await TailAsync(book, arguments.Seconds);
         new Report("subscribe", arguments.Json).Add("events", events).Add("partitions", arguments.Partitions)

@@ -54,6 +54,9 @@ public sealed record FeedBatch(JournalOffset First, JournalOffset Next, IReadOnl
     /// <summary>Whether the records had further events, which have expired.</summary>
     internal bool LacksEvents { get; init; }
 
+    /// <summary>The streams of the events that have expired; null for none.</summary>
+    internal IReadOnlyCollection<StreamId>? ExpiredStreams { get; init; }
+
     /// <summary>Whether a record commits a transaction whose events were truncated.</summary>
     internal bool HasCutCommit { get; init; }
 }

@@ -12,6 +12,7 @@ namespace Daybook.Reactions;
 public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, IDaybook book)
 {
     private readonly HashSet<string> _steps = new(StringComparer.Ordinal);
+    private string[] _expected = [];
 
     /// <summary>
     /// The deserialized event to react to. Any conversions from older event types (<c>AddUpcast</c>) have already been applied.
@@ -33,6 +34,14 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     /// <summary>The book (event store) that the event came from. Use it to read aggregates.</summary>
     public IDaybook Book => book;
 
+    /// <summary>Declares that the reaction acts on a behavior's rejection of the commands that it sends next.</summary>
+    /// <remarks>
+    /// The book records such a rejection as the outcome of its step, so every redelivery gets it. Any other rejection by a behavior makes
+    /// <c>SendAsync</c> throw, and leaves the step to a retry.
+    /// </remarks>
+    /// <param name="reasons">The reasons of the rejections. They replace those of an earlier call.</param>
+    public void ExpectRejections(params string[] reasons) => _expected = [.. reasons ?? throw new ArgumentNullException(nameof(reasons))];
+
     /// <summary>Sends a command from a reaction. The command takes effect only once, even if the event is delivered again.</summary>
     /// <remarks>
     /// The command's id is derived from <see cref="Id"/> and the step, and is remembered forever. The command inherits the
@@ -43,9 +52,10 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     /// <param name="step">Distinguishes several commands of one reaction; a step is sent once in a delivery.</param>
     /// <param name="options">Its options; null for those that the event carries.</param>
     /// <param name="cancellationToken">Honoured until the command is handed to its partition.</param>
-    /// <returns>The outcome: accepted, rejected or conflict. A rejection does not throw, so the reaction must check for it.</returns>
+    /// <returns>The outcome: accepted, rejected or conflict. A handler's rejection does not throw, so check for it.</returns>
     /// <exception cref="InDoubtException">The outcome is unknown. Let the exception propagate, and the event is redelivered.</exception>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the step was sent already. Others: see
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the step was sent already.
+    /// <see cref="ErrorCode.HandlerFailed"/>: a behavior rejected the command; see <see cref="ExpectRejections"/>. Others: see
     /// <see cref="IDaybook.SendAsync{TCommand}"/>.</exception>
     public async ValueTask<Outcome> SendAsync<TCommand>(
         TCommand command, string step = "", CommandOptions? options = null, CancellationToken cancellationToken = default)
@@ -59,8 +69,6 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
         ValueTask<Outcome> SendWithAsync(CommandId commandId) => SendAsync(command, commandId, options ?? FromEvent, cancellationToken);
         var outcome = SendStep is null ? await SendWithAsync(id.ToCommandId(step)).ConfigureAwait(false)
             : await SendStep(step, SendWithAsync, cancellationToken).ConfigureAwait(false);
-        if (outcome is Outcome.Rejected rejected)
-            (Rejections ??= []).Add((command.GetType(), rejected.CommandId, rejected.Reason));
         return outcome is Outcome.InDoubt doubt
             ? throw new InDoubtException(ErrorCode.NotOwner,
                 $"It is not known whether command {doubt.CommandId} took effect: {doubt.Cause}")
@@ -75,7 +83,15 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     {
         try
         {
-            return await book.SendAsync(command, commandId, options, cancellationToken).ConfigureAwait(false);
+            var outcome = await book.SendAsync(command, commandId, options, cancellationToken).ConfigureAwait(false);
+            if (Settle is null || outcome is not (Outcome.Rejected or Outcome.Conflict))
+                return outcome;
+            var reason = (outcome as Outcome.Rejected)?.Reason;
+            var step = new RefusedStep(command, commandId, options, outcome, IsExpected: Array.IndexOf(_expected, reason) >= 0);
+            return await Settle(step, cancellationToken).ConfigureAwait(false) ?? throw new DaybookException(ErrorCode.HandlerFailed,
+                $"A behavior rejected the command '{command.GetType().Name}' as '{reason ?? "conflict"}', so its handler was not called. " +
+                "Let the behavior pass the commands of reactions, which carry no user or headers, and retry." +
+                (reason is null ? "" : $" If the reaction acts on this rejection, call context.ExpectRejections(\"{reason}\") first."));
         }
         catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
         {
@@ -84,7 +100,8 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
         }
     }
 
-    internal List<(Type Command, CommandId Id, string Reason)>? Rejections { get; private set; }
+    /// <summary>Returns the outcome that counts for a step that was not accepted, or null if the book has recorded none.</summary>
+    internal Func<RefusedStep, CancellationToken, ValueTask<Outcome?>>? Settle { get; init; }
 
     /// <summary>Sends a step with the id that the engine chooses; null to always use its first id.</summary>
     internal Func<string, Func<CommandId, ValueTask<Outcome>>, CancellationToken, ValueTask<Outcome>>? SendStep { get; init; }
@@ -99,3 +116,6 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
         set;
     }
 }
+
+/// <summary>A command of a reaction that was rejected, or has met a conflict.</summary>
+internal sealed record RefusedStep(object Command, CommandId Id, CommandOptions Options, Outcome Outcome, bool IsExpected);

@@ -12,6 +12,9 @@ public sealed class BookPosition : IEquatable<BookPosition>
 
     internal BookPosition(Guid book, ReadPlace[] places) => (Book, _places) = (book, places);
 
+    /// <summary>The oldest event that is kept, in any book. Use it to say that a new named subscription gets all events.</summary>
+    public static BookPosition Beginning { get; } = new(Guid.Empty, [default]);
+
     internal Guid Book { get; }
 
     /// <summary>One for each partition.</summary>

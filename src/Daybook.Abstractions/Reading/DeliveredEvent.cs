@@ -2,7 +2,7 @@ namespace Daybook;
 
 /// <summary>
 /// An event delivered by a subscription whose progress Daybook saves. Requesting the next event marks this one as handled, unless you first
-/// report a failure with <see cref="Nack"/> or <see cref="Park"/>.
+/// report a failure with <see cref="Nack"/> or <see cref="Park"/>. Requesting it before you have looked at this one fails.
 /// </summary>
 public sealed class DeliveredEvent
 {
@@ -10,11 +10,12 @@ public sealed class DeliveredEvent
     private readonly Lock _lock = new();
     private bool _isClosed;
     private bool _isAcknowledged;
+    private volatile bool _isSeen;
 
     internal DeliveredEvent(BookEvent next, int attempt) => (_event, Attempt) = (next, attempt);
 
     /// <inheritdoc cref="BookEvent.Recorded"/>
-    public RecordedEvent Recorded => _event.Recorded;
+    public RecordedEvent Recorded => See().Recorded;
 
     /// <summary>The number of this delivery attempt, from 1.</summary>
     /// <remarks>
@@ -23,6 +24,12 @@ public sealed class DeliveredEvent
     /// </remarks>
     public int Attempt { get; }
 
+    /// <summary>The event for the engine, whose looks do not count.</summary>
+    internal RecordedEvent Stored => _event.Recorded;
+
+    /// <summary>Whether the application has looked at the event.</summary>
+    internal bool IsSeen => _isSeen || Refusal is not null;
+
     internal ReadPlace After => _event.After;
 
     internal string? Refusal { get; private set; }
@@ -30,7 +37,7 @@ public sealed class DeliveredEvent
     internal bool IsToBeParked { get; private set; }
 
     /// <inheritdoc cref="BookEvent.Deserialize"/>
-    public object Deserialize() => _event.Deserialize();
+    public object Deserialize() => See().Deserialize();
 
     /// <summary>
     /// Reports that handling the event failed, so that it is delivered again after 1, 2, 4 and 8 seconds. After the fifth failure, the
@@ -55,6 +62,12 @@ public sealed class DeliveredEvent
     {
         lock (_lock)
             (_isClosed, _isAcknowledged) = (true, asksForNext && Refusal is null);
+    }
+
+    private BookEvent See()
+    {
+        _isSeen = true;
+        return _event;
     }
 
     private void Refuse(string reason, bool parks)

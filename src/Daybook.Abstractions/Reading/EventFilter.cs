@@ -32,6 +32,12 @@ public sealed record EventFilter
     /// <summary>The only partition to read. Default: all partitions.</summary>
     public PartitionId? Partition { get; init; }
 
+    /// <summary>
+    /// Whether a reader continues past events that have expired under a retention policy. Default: false, so it fails with
+    /// <see cref="ErrorCode.Truncated"/> if an event after its position may be gone.
+    /// </summary>
+    public bool SkipsExpired { get; init; }
+
     internal bool IncludesEngineEvents { get; init; }
 
     internal string? Tenant { get; init; }

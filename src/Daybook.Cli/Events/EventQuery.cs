@@ -21,10 +21,12 @@ internal sealed class EventQuery
 
     public TenantOption Tenant { get; } = new();
 
+    private Option[] Conditions => [_stream, _type, _command, _correlation, _text, _since, _before];
+
     public void AddTo(Command command)
     {
         Tenant.AddTo(command);
-        foreach (var option in new Option[] { _stream, _type, _command, _correlation, _text, _since, _before })
+        foreach (var option in Conditions)
             command.Options.Add(option);
     }
 
@@ -35,6 +37,9 @@ internal sealed class EventQuery
         book.OnlyTenant = Tenant.Name(words);
         return book;
     }
+
+    public bool SelectsAll(ParseResult words) =>
+        Tenant.Name(words) is null && Array.TrueForAll(Conditions, option => words.GetResult(option) is null or { Implicit: true });
 
     public DateTimeOffset? Before(ParseResult words) => words.GetValue(_before);
 

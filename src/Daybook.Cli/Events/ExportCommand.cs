@@ -27,14 +27,21 @@ internal sealed class ExportCommand
             "--tenant implies it.",
     };
 
+    private readonly Option<bool> _dropPending = new("--drop-pending")
+    {
+        Description = "Export a whole book even if it has unhandled events, dead letters or failed timers, which an import drops.",
+    };
+
     private ExportCommand(Func<string, string?> variable) => _place = new ViewedPlace(variable);
 
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable)
     {
         var export = new ExportCommand(variable);
-        var command = new Command("export",
-            "Export events as JSON lines, partition by partition, each stream in order.") { export._to, export._copies };
+        var command = new Command("export", "Export events as JSON lines, partition by partition, each stream in order.")
+        {
+            export._to, export._copies, export._dropPending,
+        };
         export._keys.AddTo(command);
         export._query.AddTo(command);
         export._place.AddTo(command);
@@ -46,6 +53,11 @@ internal sealed class ExportCommand
     {
         var (console, matches, hasPersonalData) = (words.InvocationConfiguration, _query.Of(words), false);
         await using var book = await _query.OpenAsync(_place, words, cancellationToken).ConfigureAwait(false);
+        if (_query.SelectsAll(words) && !words.GetValue(_dropPending)
+            && await book.FindPendingWorkAsync(cancellationToken).ConfigureAwait(false) is [_, ..] pending)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The book has work that an import would drop: {string.Join("; ", pending)}. Run the application until that is done, " +
+                "replay or drop dead letters, and retry or skip failed timers. To export without that work, add --drop-pending.");
         var copyKeys = !_keys.IsGiven(words) ? null : await _keys
             .PrepareExportAsync(words, _place.OpenKeys(words), _query.Tenant.Filter(words), cancellationToken).ConfigureAwait(false);
         var lines = await book.OpenExportAsync(words.GetValue(_copies), Matches, _query.Only(words),

@@ -288,6 +288,9 @@ public sealed class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsy
 
     IDaybook IReactingBook.In(TenantScope scope) => new TenantBook(this, this, scope);
 
+    ValueTask<Outcome?> IReactingBook.SettleAsync(RefusedStep step, TenantScope scope, CancellationToken cancellationToken) =>
+        new StepRejections(_client, Features.Services.Get<RecordRejection>()).SettleAsync(step, scope, cancellationToken);
+
     StreamId IReactingBook.OwnStreamIn(PartitionId partition) => _engine.Router.Map.OwnStreamOf(partition);
 
     internal void Start(BookStart start)

@@ -12,7 +12,7 @@ internal sealed record ConsumerKind(string Name, ConsumerTraits Traits)
         Reaction = new("reaction", Hosted | ConsumerTraits.HoldsSuspension),
         Outlet = new("outlet", Hosted | ConsumerTraits.HoldsSuspension),
         Timers = new("timers", ConsumerTraits.IsRegistered),
-        Subscription = new("named subscription", ConsumerTraits.IsRegistered),
+        Subscription = new("named subscription", ConsumerTraits.IsRegistered | ConsumerTraits.HoldsExpiry | ConsumerTraits.HoldsSuspension),
         Reader = new("reader or HTTP stream", ConsumerTraits.None);
 
     public static IReadOnlyList<ConsumerKind> All => [Projection, Reaction, Outlet, Timers, Subscription, Reader];

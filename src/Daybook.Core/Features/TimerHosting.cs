@@ -26,7 +26,10 @@ internal sealed class TimerHosting : BookFeature
             parts.Owned.Add(recovery.Attach);
             parts.Services.Add<ICutRecovery>(recovery);
             parts.Services.Add<IPendingTimers>(new TimerLookup(
-                book.Client.Partitions, () => book.ReadModels.Opened().Sink, book.Scheduler.RunningClock(book.Time), engine.Plan.Logger));
+                book.Client.Partitions, () => book.ReadModels.Opened().Sink, book.Scheduler.RunningClock(book.Time), engine.Plan.Logger)
+            {
+                NamesInCode = aggregate => TypeReflection.IsSupported ? TimerCode.NamesSetFor(aggregate, models.Now) : [],
+            });
             return;
         }
         var unsent = new UnsentTimers(engine.Storage, engine.Services, engine.Plan.Account, engine.Plan.Logger);

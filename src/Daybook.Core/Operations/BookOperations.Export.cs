@@ -57,6 +57,10 @@ internal abstract partial class BookOperations
         }
     }
 
+    /// <inheritdoc cref="PendingWork.FindAsync"/>
+    public virtual Task<IReadOnlyList<string>> FindPendingWorkAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
+
     /// <summary>The deleted aggregates of a stored book. A node hides them itself, and serves no export with copies.</summary>
     protected virtual Task<Tombstones> TombstonesAsync(CancellationToken cancellationToken) => Task.FromResult(new Tombstones());
 

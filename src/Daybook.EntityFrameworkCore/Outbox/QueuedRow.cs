@@ -38,15 +38,14 @@ internal sealed class QueuedRow(DbContext context, OutboxDraft draft)
         set => EntityOutboxTable.RowsOf(context).Entry(_entity).State = value;
     }
 
-    /// <summary>If this row repeats the earlier command, the caller of that one waits for this row.</summary>
+    /// <summary>The caller of the earlier command waits for this row. Only the retry of a failed attempt may change the command.</summary>
     public void Replace(QueuedRow earlier)
     {
+        if (earlier is { State: EntityState.Added, IsOfFailedAttempt: false } && !draft.HasSameCommand(earlier.Draft))
+            throw new DaybookException(ErrorCode.CommandIdReused,
+                $"A different command, a '{earlier.CommandType.Name}', is queued with the id of this '{CommandType.Name}', and stays " +
+                "queued. Give each command its own id.");
         _replaced = earlier;
-        if (earlier is not { State: EntityState.Added, IsOfFailedAttempt: false } || draft.HasSameCommand(earlier.Draft))
-            return;
-        earlier.Draft.WarnReplaced();
-        for (var row = earlier; row is { Writer: null }; row = row._replaced)
-            row.Draft.IsReplaced = true;
     }
 
     public async Task FillAsync(string key, CancellationToken cancellationToken)

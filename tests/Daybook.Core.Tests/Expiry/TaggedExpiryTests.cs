@@ -115,8 +115,9 @@ public sealed class TaggedExpiryTests : IAsyncLifetime
         using var limit = new CancellationTokenSource(Wait.Limit);
 
         Assert.Equal([1, 2], Items(await _book.Streams.SubscribeAsync(cancellationToken: limit.Token).Take(2).ToListAsync()));
-        var named = await _book.Streams.SubscribeAsync("bar", cancellationToken: limit.Token).Take(2).ToListAsync();
-        Assert.Equal([2, 4], named.Select(each => each.Recorded.Version.Value));
+        var named = await _book.Streams.SubscribeAsync("bar", cancellationToken: limit.Token).Take(2)
+            .Select(each => each.Recorded.Version.Value).ToListAsync();
+        Assert.Equal([2, 4], named);
         await _book.WaitUntilSettledAsync(Wait.Limit);
         Assert.Equal([1, 2], seen);
         Assert.Equal(["1", "2"], await _book.ReadModel<Line>().QueryAsync().Select(pair => pair.Key).ToListAsync());

@@ -28,6 +28,32 @@ public sealed class RenamedReactionTests
     }
 
     [Fact]
+    public async Task Removed_reaction_with_a_backlog_is_refused_and_a_rollback_is_not()
+    {
+        await RunAsync(Without());
+        await using (var book = await Of<FailingAfterStep>().AddReaction<Post>().OpenAsync())
+        {
+            await book.Send(new Hold("a"));
+            await ErrorAsync(book, "after its step");
+        }
+
+        await _book.RefuseAsync(Of<Post>(), "'mail' is gone, and has unhandled events", "reactions retire mail");
+        await RunAsync(Without());
+    }
+
+    [Fact]
+    public async Task Removed_reaction_can_leave_its_backlog_if_that_is_accepted()
+    {
+        await using (var book = await Of<FailingAfterStep>().OpenAsync())
+        {
+            await book.Send(new Hold("a"));
+            await ErrorAsync(book, "after its step");
+        }
+
+        await _book.RefuseThenAcceptAsync(Without, "'mail' is gone, and has unhandled events");
+    }
+
+    [Fact]
     public async Task Reaction_can_be_replaced_once_it_is_retired()
     {
         await LeaveBacklogAsync<Mail>();

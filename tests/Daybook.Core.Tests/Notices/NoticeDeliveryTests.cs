@@ -86,6 +86,7 @@ public sealed class NoticeDeliveryTests
             : [null]
         let each = new Combination(kind, way, categories, types, receives)
         where (each.IsProjection || (categories ?? types) is null) && (kind != ConsumerKind.Outlet || way.GetMethod("Handles") is null)
+        where each.IsProjection || way != typeof(Ways.ThrowsInHandler) // a reaction parks, see UnknownEventTests
         select each;
 
     private static bool IsUnsureAndTakesAll(Type way) => way == typeof(Ways.DelegateInHandler) || way == typeof(Ways.ThrowsInHandler);

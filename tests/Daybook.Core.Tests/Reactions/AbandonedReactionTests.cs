@@ -8,6 +8,7 @@ public sealed class AbandonedReactionTests
     [Fact]
     public void Backlog_is_reported_once_and_delivered_when_the_reaction_returns() => ProgressBook.Run(async book =>
     {
+        await book.OpenAsync(reacts: false); // only a rollback may leave a backlog
         await book.OpenAsync();
         book.IsServiceDown = true;
         await book.OrderAsync(1, 2);

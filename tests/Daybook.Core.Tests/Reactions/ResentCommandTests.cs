@@ -148,14 +148,18 @@ public sealed class ResentCommandTests
     });
 
     [Fact]
-    public void Rejection_by_a_behavior_is_not_recorded_so_the_id_stays() => ScriptedBook.Run(_script, async book =>
+    public void Expected_rejection_by_a_behavior_is_recorded_so_the_retry_has_a_new_id() => ScriptedBook.Run(_script, async book =>
     {
-        _script.React = PayAsync;
+        _script.React = (context, token) =>
+        {
+            context.ExpectRejections("not-found");
+            return PayAsync(context, token);
+        };
         await book.OpenWalletAsync("late", 100);
         await book.PassedAsync(await book.OpenWalletAsync("first"));
 
         Assert.Equal((3, 5), (_outcomes.Count, await book.AmountOfAsync("late")));
-        Assert.Single(_outcomes.DistinctBy(outcome => outcome.CommandId));
+        Assert.Distinct(_outcomes.Select(outcome => outcome.CommandId));
     }, builder => builder.AddReaction<Scripted>().AddBehavior<RejectsTwice>());
 
     [Fact]

@@ -49,6 +49,8 @@ internal sealed class Scripted(Script script) : IReaction
     public bool Concerns(ProjectedEvent projected)
     {
         script.Asked(projected);
+        if (projected.Body is RecordedEvent) // so unregistered events do not park it
+            return false;
         return projected.Body is Added or Subscribed or Opened { Limit: ScriptedBook.Trigger } or Changed { By: ScriptedBook.Trigger };
     }
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
-using Daybook.Core.Operations;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 

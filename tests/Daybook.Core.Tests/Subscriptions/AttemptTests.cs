@@ -42,7 +42,7 @@ public sealed class AttemptTests
     public void Refusal_that_comes_too_late_throws() => SharedBook.Run(async shared =>
     {
         await shared.FillAsync(2);
-        var both = await shared.Owner.Streams.SubscribeAsync("mails").Take(2).ToListAsync();
+        var both = await shared.Owner.Streams.SubscribeAsync("mails").Where(each => each.Recorded.Version.Value > 0).Take(2).ToListAsync();
         Assert.Contains("was acknowledged", Assert.Throws<InvalidOperationException>(() => both[0].Nack("Late.")).Message,
             StringComparison.Ordinal);
         Assert.Throws<InvalidOperationException>(() => both[0].Park("Late."));

@@ -1,4 +1,3 @@
-using Daybook.Core.Operations;
 using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Subscriptions;
@@ -29,7 +28,7 @@ public sealed class ListedSubscriptionTests
         await book.Streams.SubscribeAsync("mails").FirstAsync();
         await north.Streams.SubscribeAsync("mails").FirstAsync();
         using var stop = new CancellationTokenSource();
-        var loop = north.Streams.SubscribeAsync("mails").CountAsync(stop.Token).AsTask();
+        var loop = north.Streams.SubscribeAsync("mails").Select(each => each.Recorded).CountAsync(stop.Token).AsTask();
 
         using (book.EnterTenant("north"))
             await book.Projections.WaitForAsync("subscription:mails", outcome).AsTask().WaitAsync(TimeSpan.FromMinutes(2));

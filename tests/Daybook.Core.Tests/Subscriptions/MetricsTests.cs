@@ -34,6 +34,7 @@ public sealed class MetricsTests
         var (taken, lag) = (0, 0L);
         await foreach (var next in shared.Owner.Streams.SubscribeAsync("metered"))
         {
+            Assert.NotNull(next.Recorded);
             if (++taken == 1)
                 next.Nack("Not now.");
             if (taken == 11)

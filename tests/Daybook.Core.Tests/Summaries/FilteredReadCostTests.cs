@@ -41,7 +41,7 @@ public sealed class FilteredReadCostTests(ITestOutputHelper output)
         await ExpectCheapAsync("a client", client.ReadAllAsync(filter: Refunds));
         await ExpectCheapAsync("a client, by transaction", client.ReadTransactionsAsync(filter: Refunds));
         await ExpectCheapAsync("a subscription", streams.SubscribeAsync(filter: Refunds).Take(Rare));
-        await ExpectCheapAsync("a named subscription", streams.SubscribeAsync("refunds", Refunds).Take(Rare));
+        await ExpectCheapAsync("a named subscription", streams.SubscribeAsync("refunds", Refunds).Take(Rare).Select(each => each.Recorded));
     }
 
     [Fact]

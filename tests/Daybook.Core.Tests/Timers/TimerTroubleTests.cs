@@ -1,6 +1,5 @@
 using Daybook.Core.Tests.Engine;
 using Daybook.Projections;
-using Daybook.Reactions;
 using Daybook.Servers;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -35,7 +34,7 @@ public sealed class TimerTroubleTests
         Assert.False(book.StatusOf(Sender).IsOverdue);
         Assert.Equal("", await HeldAsync(book, "slow"));
         Assert.Equal(ProjectionState.Running, book.StatusOf(Sender).State);
-        Assert.Equal((2, 1), (book.Logged("Warning", "are late"), book.Logged("Information", "no longer late")));
+        Assert.Equal(1, book.Logged("Warning: The job timers", nameof(Expire)));
     });
 
     [Theory]
@@ -98,7 +97,7 @@ public sealed class TimerTroubleTests
         Assert.InRange(attempts, 16, 30);
         Assert.True(book.StatusOf(Sender).IsOverdue);
         Assert.Matches("retried: 2, such as .*Expire.*: no answer", book.StatusOf(Sender).Error);
-        Assert.Equal((2, 1), (book.Logged("Warning: Timers", "no answer"), book.Logged("Warning: The job timers", "no answer")));
+        Assert.Equal(1, book.Logged("Warning: The job timers", "no answer"));
         await book.SendAsync(new Buy("cancelled"));
         book.Gate.Before = (_, _) => Task.FromResult<string?>(null);
         await book.WaitAsync(60);
@@ -135,18 +134,6 @@ public sealed class TimerTroubleTests
     });
 
     [Fact]
-    public void Command_of_a_reaction_that_a_behavior_rejects_is_logged() => SimulatedBook.Run(async book =>
-    {
-        await book.OpenAsync(builder => Gated(builder).AddReaction<Buyer>());
-        book.Gate.Before = (command, _) => Task.FromResult(command is Buy { Seat: "a1" } ? "not-signed-in" : null);
-        await book.SendAsync(new Hold("a1", "ann"));
-        await book.SendAsync(new Hold("b1", "bob"));
-        await book.WaitAsync(1);
-        Assert.Matches("^Warning: A behavior rejected the command Buy that reaction 'buyer' .*: not-signed-in$",
-            Assert.Single(book.Log.Lines, line => line.StartsWith("Warning", StringComparison.Ordinal)));
-    });
-
-    [Fact]
     public void Release_without_timers_reports_the_pending_ones_until_they_are_cancelled() => SimulatedBook.Run(async book =>
     {
         await book.OpenAsync(Gated);
@@ -178,20 +165,13 @@ public sealed class TimerTroubleTests
     });
 
     [Fact]
-    public void Foreign_event_stops_neither_timers_nor_reactions_that_have_no_class_for_it() => SimulatedBook.Run(async book =>
+    public void Foreign_event_does_not_stop_timers() => SimulatedBook.Run(async book =>
     {
-        await book.OpenAsync(builder => Gated(builder).AddReaction<Buyer>().AddReaction<Meter>());
-        await book.AppendAsync("sensor/17", "reading");
+        await book.OpenAsync(Gated);
         await book.AppendAsync("sensor/17", "reading");
         await HoldAsync(book, "a1");
-        await book.WaitAsync(0.5);
-        Assert.True((await book.Book.ReadAsync<Seat>("a1")).State!.IsBought);
-        await book.SendAsync(new HoldTwo("b1", "b2", "nobody"));
-        await book.WaitAsync(SeatHandlers.Quarter.TotalSeconds + 1);
-        Assert.Equal("", await HeldAsync(book, "b1", "b2"));
-        Assert.Equal(1, book.Logged("Warning: Reaction 'buyer'", "'reading' undecoded"));
-        Assert.Equal(["reaction:meter"],
-            book.Book.Projections.Status.Where(status => status.Error is not null).Select(status => status.Projection.Name));
+        await book.WaitAsync(3);
+        Assert.Equal("", await HeldAsync(book, "a1"));
     });
 
     private static DaybookBuilder WithoutTimers(DaybookBuilder builder) => builder.AddHandlers(typeof(SeatHandlers));
@@ -223,31 +203,5 @@ public sealed class TimerTroubleTests
     {
         public static Decision Handle(Resell c, Seat seat, CommandContext context) =>
             Decision.Emit(new Bought()).Schedule(new Hold(c.Seat, "bob"), context.Time, "resale");
-    }
-
-    /// <summary>Buys what is held, and then tries to hold it, which the handler rejects.</summary>
-    [Reaction("buyer")]
-    private sealed class Buyer : IReaction
-    {
-        public bool Concerns(ProjectedEvent projected) => projected.Body is Held { By: not "nobody" };
-
-        public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
-        {
-            var seat = context.Recorded.Stream.Value["seat/".Length..];
-            if (await context.SendAsync(new Buy(seat), cancellationToken: cancellationToken) is Outcome.Accepted)
-                await context.SendAsync(new Hold(seat, "eve"), "again", cancellationToken: cancellationToken);
-        }
-    }
-
-    [EventType("reading")]
-    private sealed record Reading;
-
-    /// <summary>Needs a type that nobody has registered.</summary>
-    [Reaction("meter")]
-    private sealed class Meter : IReaction
-    {
-        public bool Concerns(ProjectedEvent projected) => projected.Body is Reading;
-
-        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => ValueTask.CompletedTask;
     }
 }

@@ -46,7 +46,12 @@ internal static class AdminCases
         OnCopy("DeleteTenantAsync", async book => await book.Admin.DeleteTenantAsync("north", s_forced)),
         new("TruncateAsync", async book => await book.Admin.TruncateAsync(default, book.Book.Partitions[0].Head!.Value))
         {
-            IsOnCopy = true, Prepare = async book => await book.Admin.RetireReactionAsync("removed"),
+            IsOnCopy = true,
+            Prepare = async book =>
+            {
+                await book.Admin.RetireReactionAsync("removed");
+                await book.Admin.RetireSubscriptionAsync("unused");
+            },
         },
         OnCopy("PromoteAsync", async book => await book.Admin.PromoteAsync(Target(book, "promoted"))),
         OnCopy("RepartitionAsync", async book => await book.Admin.RepartitionAsync(Target(book, "split"), 3)),

@@ -3,6 +3,7 @@ using Daybook.Cli.Tests;
 using Daybook.Embedded;
 using Daybook.Embedded.Subjects;
 using Daybook.Subjects;
+using Daybook.Testing;
 using Daybook.Tiering;
 
 namespace Daybook.Dashboard.Tests.Documentation;
@@ -19,6 +20,7 @@ internal static class ShopFolder
         {
             await Orders.FillAsync(book);
             await book.ForTenant("north").SendAsync(new PayOrder("42", 1), new CommandId(Guid.NewGuid()));
+            await book.WaitUntilSettledAsync();
             clock.Now = clock.Now.AddMinutes(20);
             await book.Admin.BackUpAsync(Under.Folder(folder["mnt/backups"]));
         }

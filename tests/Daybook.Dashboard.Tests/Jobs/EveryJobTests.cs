@@ -39,7 +39,7 @@ public sealed class EveryJobTests(ITestOutputHelper output)
                 .WithTiers(tiers => tiers.Offload(Under.Folder(under.Path), TimeSpan.Zero)))));
 
         using var done = new CancellationTokenSource();
-        var reading = shop.Book.Streams.SubscribeAsync("audit").CountAsync(done.Token).AsTask();
+        var reading = shop.Book.Streams.SubscribeAsync("audit").Select(each => each.Recorded).CountAsync(done.Token).AsTask();
         var left = await faults.DuringAsync(WorkAsync(shop.Book));
         await faults.FinishAsync();
 

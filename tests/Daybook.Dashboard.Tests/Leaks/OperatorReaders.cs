@@ -16,7 +16,8 @@ internal sealed partial class OperatorReaders(MarkedBook book)
     {
         ["status"] = "", ["streams list"] = "", ["streams read"] = "{stream}", ["events find"] = "", ["events tail"] = "",
         ["aggregates show"] = "{stream}", ["aggregates diff"] = "{stream} 1 2", ["aggregates as-of"] = "{time} {stream}",
-        ["outcome"] = "{id}", ["rejections"] = "{stream}", ["timeline"] = "{correlation}", ["transactions list"] = "", ["export"] = "",
+        ["outcome"] = "{id}", ["rejections"] = "{stream}", ["timeline"] = "{correlation}", ["transactions list"] = "",
+        ["export"] = "--drop-pending",
         ["projections status"] = "", ["dead-letters list"] = "", ["tenants list"] = "", ["jobs"] = "", ["subscriptions list"] = "",
         ["documents show"] = "{projection} {key}", ["pauses"] = "",
     };

@@ -120,7 +120,9 @@ internal sealed class ConsumerBed(Subject subject, Action<DaybookBuilder>? confi
                 context.Response.Body = new WitnessedBody(Witness);
             return next(context);
         });
-        app.MapDaybook(configure: options => options.ExposeAll()).AllowAnonymous().MapEvents("/events");
+        var gateway = app.MapDaybook(configure: options => options.ExposeAll()).AllowAnonymous();
+        gateway.MapEvents("/events", new EventFilter { SkipsExpired = true });
+        gateway.MapEvents("/whole");
         return app;
     }
 

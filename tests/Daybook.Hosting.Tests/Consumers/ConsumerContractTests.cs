@@ -62,17 +62,19 @@ public sealed class ConsumerContractTests
     {
         await using var bed = await ConsumerBed.StartAsync(subject, book => book.WithRetention(r => r.Category<Note>(Retention.Last(1))));
         var holds = bed.Subject.Kind.Has(ConsumerTraits.HoldsExpiry);
-        foreach (var text in (string[])[holds ? Witness.Poison : Witness.Hold, "old", "new"])
+        var parks = bed.Subject.Kind.Has(ConsumerTraits.StopsAtPoison);
+        foreach (var text in (string[])[parks ? Witness.Poison : Witness.Hold, "old", "new"])
             await bed.WriteAsync(text);
         await bed.RestartAsync();
-        await (holds ? Task.CompletedTask : bed.HeldAsync());
+        await (parks ? Task.CompletedTask : bed.HeldAsync());
+        if (holds && !parks)
+            await bed.StopConsumerAsync();
 
         await bed.Book.Expiry!.WorkAsync(rests: false, default);
 
         Assert.Equal(holds || bed.Subject.Kind == ConsumerKind.Timers, // events that set a timer do not expire
             await bed.Book.Streams.ReadAllAsync().AnyAsync(next => next.Deserialize() is Written { Text: "old" }));
-        Assert.Equal(holds || bed.Subject.Kind == ConsumerKind.Subscription,
-            bed.Log.Lines.Any(line => line.Contains(" deleted", StringComparison.Ordinal)));
+        Assert.Equal(holds, bed.Log.Lines.Any(line => line.Contains(" deleted", StringComparison.Ordinal)));
         bed.Witness.Release();
         await (holds ? Task.CompletedTask : bed.SeenAsync("new"));
     }

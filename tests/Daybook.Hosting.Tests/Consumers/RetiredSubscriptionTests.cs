@@ -5,11 +5,11 @@ namespace Daybook.Hosting.Tests.Consumers;
 [Integration]
 public sealed class RetiredSubscriptionTests
 {
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task Stopped_subscription_is_reported_or_waited_for_until_it_is_retired(bool waits)
+    [Fact]
+    public async Task Retention_waits_for_a_stopped_subscription_until_it_is_retired()
     {
-        await using var bed = await ConsumerBed.StartAsync("subscription",
-            book => book.WithRetention(r => (waits ? r.WaitForSubscriptions() : r).Category<Note>(Retention.Last(1))));
+        await using var bed = await ConsumerBed.StartAsync(
+            "subscription", book => book.WithRetention(r => r.Category<Note>(Retention.Last(1))));
         foreach (var text in (string[])[Witness.Hold, "old", "new"])
             await bed.WriteAsync(text);
         await bed.HeldAsync();
@@ -18,8 +18,8 @@ public sealed class RetiredSubscriptionTests
         await bed.StopConsumerAsync();
 
         await bed.Book.Expiry!.WorkAsync(rests: false, default);
-        Assert.Equal(waits ? 3 : 1, await bed.Book.Streams.ReadAllAsync().CountAsync());
-        Assert.Contains("retire", waits ? string.Concat(bed.Log.Lines) : await bed.ProblemsAsync(), StringComparison.Ordinal);
+        Assert.Equal(3, await bed.Book.Streams.ReadAllAsync().CountAsync());
+        Assert.Contains("retire", string.Concat(bed.Log.Lines), StringComparison.Ordinal);
 
         await bed.Book.Admin.RetireSubscriptionAsync(Subject.Own);
         Assert.Empty(await bed.ProblemsAsync(120));

@@ -53,7 +53,7 @@ public sealed class StalledReaderTests(ITestOutputHelper output)
     }
 
     [Fact, Integration]
-    public async Task Stream_that_resumes_before_expired_events_skips_them()
+    public async Task Stream_that_resumes_before_expired_events_gets_410_unless_it_skips_them()
     {
         await using var bed = await ConsumerBed.StartAsync("http", book => book.WithRetention(r => r.Category<Note>(Retention.Last(1))));
         foreach (var text in (string[])["before", Witness.Hold, "new"])
@@ -62,8 +62,12 @@ public sealed class StalledReaderTests(ITestOutputHelper output)
         await bed.RestartAsync();
         await bed.Book.Expiry!.WorkAsync(rests: false, default);
 
+        var position = bed.Witness.Position;
         await bed.RestartAsync();
 
+        using var client = new HttpClient();
+        using var refused = await client.GetAsync(new Uri(bed.Events, $"whole?after={position}"), HttpCompletionOption.ResponseHeadersRead);
+        Assert.Equal(HttpStatusCode.Gone, refused.StatusCode);
         await bed.SeenAsync("new");
         Assert.Equal(["before", "new"], bed.Seen);
     }
@@ -83,8 +87,9 @@ public sealed class StalledReaderTests(ITestOutputHelper output)
         await Wait.UntilAsync(() => BytesOf(bed, "event-streams") == 0, "all streams had stalled");
         var stalled = GC.GetTotalMemory(true);
 
-        var reading = Task.WhenAll(got.Select((_, i) => bed.Book.Streams.SubscribeAsync($"s{i}").AnyAsync(async (_, stop) =>
+        var reading = Task.WhenAll(got.Select((_, i) => bed.Book.Streams.SubscribeAsync($"s{i}").AnyAsync(async (next, stop) =>
         {
+            Assert.NotNull(next.Recorded);
             await (++got[i] < 50 ? Task.CompletedTask : Task.Delay(Timeout.Infinite, stop));
             return false;
         }, bed.Witness.Stopping).AsTask()));

@@ -51,7 +51,7 @@ public sealed class StoppingTests
 
     private static IAsyncEnumerable<string> Subscribe(IDaybook book, string kind, CancellationToken token) => kind switch
     {
-        "named" => book.Streams.SubscribeAsync("feed", cancellationToken: token).Select(_ => "seen"),
+        "named" => book.Streams.SubscribeAsync("feed", cancellationToken: token).Select(each => each.Recorded).Select(_ => "seen"),
         "transactions" => book.Streams.SubscribeToTransactionsAsync(cancellationToken: token).Select(_ => "seen"),
         "tenant" => book.ForTenant("north").Streams.SubscribeAsync(cancellationToken: token).Select(_ => "seen"),
         _ => book.Streams.SubscribeAsync(cancellationToken: token).Select(_ => "seen"),
@@ -68,7 +68,7 @@ public sealed class StoppingTests
 
         protected override async Task ExecuteAsync(CancellationToken stoppingToken)
         {
-            await foreach (var _ in streams.SubscribeAsync("follower", cancellationToken: CancellationToken.None))
+            await foreach (var _ in streams.SubscribeAsync("follower", cancellationToken: CancellationToken.None).Select(e => e.Recorded))
                 Seen.TrySetResult();
         }
     }

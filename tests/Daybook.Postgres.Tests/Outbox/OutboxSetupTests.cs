@@ -100,20 +100,18 @@ public sealed class OutboxSetupTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public async Task Id_replaces_an_unsaved_command_and_one_that_is_never_saved_is_logged(bool isPooled)
+    public async Task Id_of_an_unsaved_command_is_refused_for_another_and_one_that_is_never_saved_is_logged(bool isPooled)
     {
         await using var club = new ClubHost();
         await club.StartAsync();
         var (id, forgotten) = (ClubHost.NewId(), ClubHost.NewId());
         await using (var db = isPooled ? club.Open() : new(club.Services.GetRequiredService<DbContextOptions<ClubDb>>()))
         {
-            var replaced = db.Enqueue(new Jot("ann", "x"), id);
             var repeated = db.Enqueue(new Jot("ann", "a"), id);
+            Assert.Equal(ErrorCode.CommandIdReused, Assert.Throws<DaybookException>(() => db.Enqueue(new Jot("ann", "x"), id)).Code);
             db.Enqueue(new Jot("ann", "a"), id);
             Assert.Equal(1, await db.SaveChangesAsync());
             Assert.IsType<Outcome.Accepted>(await repeated.OutcomeAsync());
-            Assert.True(await replaced.OutcomeAsync() is Outcome.Rejected { Reason: "replaced" });
-            Assert.Single(club.Log.Lines, line => line.Contains("was replaced", StringComparison.Ordinal));
             db.Enqueue(new Jot("ann", "y"), forgotten);
         }
 

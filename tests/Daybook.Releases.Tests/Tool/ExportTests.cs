@@ -92,7 +92,7 @@ public sealed class ExportTests
 
     private static async Task<List<JsonObject>> ExportAsync(string book, string file)
     {
-        await InProcessTool.RunAsync(["export", "--copies", "--book", book, "--to", file]);
+        await InProcessTool.RunAsync(["export", "--copies", "--drop-pending", "--book", book, "--to", file]);
         return Read(file);
     }
 

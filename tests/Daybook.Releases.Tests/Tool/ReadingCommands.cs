@@ -31,7 +31,7 @@ internal static class ReadingCommands
         ["doctor"],
         ["repair"],
         ["verify"],
-        ["export", "--to", Path.Combine(scratch, "events.jsonl")],
+        ["export", "--drop-pending", "--to", Path.Combine(scratch, "events.jsonl")],
         ["backup", "--to", Path.Combine(scratch, "backups")],
     ];
 

@@ -28,6 +28,9 @@ internal sealed class Followers(Life life)
         new($"customers{life.Expected.PrefixChanges}", Scope.All[2], Customers.Group),
     ];
 
+    /// <summary>Whether a stored name is that of a subscription which still runs.</summary>
+    public bool Has(string stored) => Array.Exists(All, follower => stored.EndsWith(follower.Name, StringComparison.Ordinal));
+
     /// <summary>Runs the subscriptions until they are stopped.</summary>
     public Task SubscribeAsync(CancellationToken stop)
     {
@@ -107,7 +110,7 @@ internal sealed class Followers(Life life)
     {
         var (streams, outside) = (follower.StreamsIn(Deployment.Book), Deployment.Outside);
         var continues = !_isReplaying && _continued.Site == Deployment.Site && _continued.Followers.Contains(follower);
-        await foreach (var e in streams.SubscribeAsync(follower.Name, follower.Filter, cancellationToken: stop))
+        await foreach (var e in streams.SubscribeAsync(follower.Name, follower.Filter, BookPosition.Beginning, stop))
         {
             var (name, at) = ($"{follower.Name} {Follower.NameOf(e.Recorded, e.Deserialize)}", e.Recorded.Position);
             if (continues && at.Offset.Value < _continued.Offsets[at.Partition.Value])

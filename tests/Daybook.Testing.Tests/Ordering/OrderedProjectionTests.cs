@@ -33,7 +33,7 @@ public sealed class OrderedProjectionTests : IDisposable
     public async Task Code_that_relies_on_rising_offsets_misses_nothing()
     {
         await using var book = await OpenAsync<ChainProjection>();
-        await using var subscriber = book.Streams.SubscribeAsync("bells").GetAsyncEnumerator();
+        await using var subscriber = book.Streams.SubscribeAsync("bells").Where(each => each.Deserialize() is Rang).GetAsyncEnumerator();
         var (first, all) = (subscriber.MoveNextAsync().AsTask(), await RingAsync(book));
         var got = new List<DeliveredEvent>();
         while (got.Count < all!.Count && (got.Count == 0 ? await first : await subscriber.MoveNextAsync()))

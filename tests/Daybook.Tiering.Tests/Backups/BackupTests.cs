@@ -252,7 +252,8 @@ public sealed class BackupTests : IDisposable
         {
             await JarBooks.FillAsync(book);
             // the last one is not acknowledged
-            Assert.Equal(JarBooks.Jars, await book.Streams.SubscribeAsync("audit").Take(JarBooks.Jars).CountAsync());
+            Assert.Equal(JarBooks.Jars,
+                await book.Streams.SubscribeAsync("audit").Take(JarBooks.Jars).Select(e => e.Recorded).CountAsync());
             read = await book.Streams.HeadAsync();
             await JarBooks.FillAsync(book, 7);
             await book.BackUpAsync(_books.Under);

@@ -145,6 +145,10 @@ public sealed class UnorderedTimeTests : IDisposable
 
     private async Task RunAsync(int minute, Func<Book, Task> work, bool reacts = true)
     {
+        // Only a rollback may leave the reaction a backlog, so the book first runs a release without it.
+        if (minute == 0 && reacts)
+            await (await OpenAsync("book", minute, reacts: false)).DisposeAsync();
+
         await using var book = await OpenAsync("book", minute, reacts);
         await work(book);
     }

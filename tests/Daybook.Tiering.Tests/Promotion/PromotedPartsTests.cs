@@ -19,7 +19,8 @@ public sealed class PromotedPartsTests : IDisposable
         {
             await JarBooks.FillAsync(book, 3);
             // the last one is not acknowledged
-            Assert.Equal(JarBooks.Jars, await book.Streams.SubscribeAsync("audit").Take(JarBooks.Jars).CountAsync());
+            Assert.Equal(JarBooks.Jars,
+                await book.Streams.SubscribeAsync("audit").Take(JarBooks.Jars).Select(e => e.Recorded).CountAsync());
             await book.PromoteAsync(_books.Book("larger"));
         }
         await using var promoted = await _books.Book("larger").OpenAsync();

@@ -74,7 +74,7 @@ public sealed class ChangedPlacementTests : IDisposable
             await using (var events = book.ForTenant("north").Streams.SubscribeAsync("audit").GetAsyncEnumerator(stop.Token))
             {
                 for (var i = 0; i < 40; i++)
-                    Assert.True(await events.MoveNextAsync());
+                    Assert.True(await events.MoveNextAsync() && events.Current.Recorded.Version.Value > 0);
                 var acknowledging = events.MoveNextAsync().AsTask();
                 await stop.CancelAsync();
                 await Assert.ThrowsAnyAsync<OperationCanceledException>(() => acknowledging);

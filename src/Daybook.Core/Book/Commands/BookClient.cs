@@ -92,6 +92,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         {
             IsObserved = observedAs is not null,
             Jobs = jobs,
+            Former = new(partitions, feeds is BookFeeds own ? own.SubscriptionNamesAsync : AskForNamesAsync, scheduler, time),
         };
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
         var replies = new WaitedReplies(partitions, waits ?? ReplySetup.None, scheduler, time, () => models.Objects.Logger);
@@ -101,6 +102,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
             Transactions = transactions, Time = time, Scheduler = scheduler, Options = options, Replies = replies, Level = level,
             Subscriptions = subscriptions,
         };
+
+        async ValueTask<IEnumerable<string>> AskForNamesAsync(CancellationToken token) =>
+            (await partitions.QueryAsync(new SubscriptionsQuery(default, []), token).ConfigureAwait(false)).Select(row => row.Name);
     }
 
     /// <summary>Makes a client that owns nothing: it sends everything, reads included, as questions through a network.</summary>

@@ -48,8 +48,6 @@ internal interface IPartitionJob
 /// <summary>A service that deletes old events in the background.</summary>
 internal interface IExpiresEvents
 {
-    bool WaitsForSubscriptions { get; }
-
     /// <summary>Whether events expire in the category with which a stream's name begins.</summary>
     bool Expires(string stream);
 }

@@ -29,8 +29,11 @@ internal sealed class DeferredStreams(BookHost host) : IEventStore, ITransaction
 
     public IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
         string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
-        HostStop.UntilAsync(
-            token => ReadAsync(streams => streams.SubscribeAsync(name, filter, from, token), token), this, cancellationToken);
+        HostStop.UntilAsync(token =>
+        {
+            BufferedLoops.RequireNone(name); // the caller is no longer on the stack once the book has opened
+            return ReadAsync(streams => streams.SubscribeAsync(name, filter, from, token), token);
+        }, this, cancellationToken);
 
     public async ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
         await (await OpenAsync(cancellationToken).ConfigureAwait(false)).ParkedAsync(name, cancellationToken).ConfigureAwait(false);

@@ -108,7 +108,7 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         .Concat(book.Deploys.Refilling.Select(each => KeyValuePair.Create($"read model {each}", (object)"is restoring what its sink lost")))
         .ToDictionary();
 
-    /// <summary>The subscriptions that fall behind or have lost events.</summary>
+    /// <summary>The subscriptions that fall behind.</summary>
     public static IEnumerable<KeyValuePair<string, object>> LaggingSubscriptions(Book book) => book.Engine.Consumers.Subscriptions.Findings
         .Select(each => KeyValuePair.Create($"subscription {each.Subscription} on partition {each.Partition}", (object)each.Problem));
 

@@ -232,7 +232,7 @@ internal sealed class BookEngine
     private DeployWatch NewDeploys(ReadModels models) =>
         new(models, Progress, Storage, Feeds, Services.Tombstones, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
 
-    private JournalTruncation NewTruncation() => new(Router, Services, (id, next, token) => Consumers.ReleaseAsync(id, next, null, token))
+    private JournalTruncation NewTruncation() => new(Router, Services, (owner, plan, token) => Consumers.ReleaseAsync(owner, plan, token))
     {
         RequireStates = token => CategoryCheck.RequireAllAsync(Storage.Value!, Plan.Models.Now, Client.Partitions, token),
         CheckRawStream = Plan.Seams.CheckTruncation,

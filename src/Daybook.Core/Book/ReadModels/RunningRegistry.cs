@@ -2,6 +2,8 @@ using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -15,10 +17,13 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
     /// <summary>About ten seconds.</summary>
     private const int LooksForRun = 15;
 
+    /// <summary>How long a subscription may go without progress while something waits for it.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+
     private static readonly Backoff s_looks = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(1));
 
     public SubscriptionWatch Subscriptions =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(SubscriptionsAsync, engine.Router, engine.Plan.Time, engine.Plan.Logger));
+        LazyInitializer.EnsureInitialized(ref field, () => new(SubscriptionsAsync, engine.Router, engine.Plan.Time));
 
     public AbandonedReactions Abandoned => LazyInitializer.EnsureInitialized(ref field, () => new(engine));
 
@@ -126,7 +131,7 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
         }
     }
 
-    /// <summary>Waits until events before an offset may be deleted, and reports the subscriptions that lose some.</summary>
+    /// <summary>Waits until events before an offset may be deleted.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="next">The offset.</param>
     /// <param name="expiry">Which events are deleted; null for all.</param>
@@ -135,23 +140,49 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
     public ValueTask ReleaseAsync(PartitionId partition, JournalOffset next, IExpiresEvents? expiry, CancellationToken cancellationToken) =>
         engine.Router.Closing.EndsAsync(async token =>
         {
-            var holding = expiry is null ? ConsumerTraits.IsRegistered : ConsumerTraits.HoldsExpiry;
-            var running = await RunningAsync(ConsumerTraits.IsRegistered, partition, token).ConfigureAwait(false);
-            RequirePausedProjections(running);
-            await SettleAsync(holding, new(partition, next.Plus(-1)), token).ConfigureAwait(false);
-            running.Add(FailedTimers.Id); // its events never expire, and the TimerCarrier checks a cut for them
-            await RequireReactionsAsync(partition, next, running, token).ConfigureAwait(false);
+            await ReleaseHostedAsync(partition, next, expiry is null ? ConsumerTraits.IsRegistered : ConsumerTraits.HoldsExpiry, token)
+                .ConfigureAwait(false);
             foreach (var each in await SubscriptionsAsync(token).ConfigureAwait(false))
             {
-                if (!(each.NextIn(partition) < next) || (each.Filter?.StreamPrefix is { } prefix && expiry?.Expires(prefix) == false))
-                    continue;
-                if (expiry is { WaitsForSubscriptions: true })
-                    throw new DaybookException(ErrorCode.InvalidArgument,
-                        $"Subscription '{each.Name}' has not read partition {partition} from offset {each.NextIn(partition)} on, so no " +
-                        "events were deleted. Run it, or retire it with Admin.RetireSubscriptionAsync or 'daybook subscriptions retire'.");
-                Subscriptions.NoteLoss(each, partition, next);
+                if (each.Filter?.StreamPrefix is not { } prefix || expiry?.Expires(prefix) != false)
+                    await RequireAsync(each, partition, next, token).ConfigureAwait(false);
             }
         }, cancellationToken);
+
+    /// <summary>The same for a truncation. A subscription may run only now and then, so it need not have read what stays.</summary>
+    public ValueTask ReleaseAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken) =>
+        engine.Router.Closing.EndsAsync(async token =>
+        {
+            await ReleaseHostedAsync(owner.Id, plan.Recorded, ConsumerTraits.IsRegistered, token).ConfigureAwait(false);
+            var behind = (await SubscriptionsAsync(token).ConfigureAwait(false)).FindAll(each => each.NextIn(owner.Id) < plan.Recorded);
+            if (behind.Count == 0)
+                return;
+            var needed = await LateCommits.EndOfCutAsync(owner.Journal.Reader, plan.Start, plan.Recorded, token).ConfigureAwait(false);
+            foreach (var each in behind)
+                await RequireAsync(each, owner.Id, needed, token).ConfigureAwait(false);
+        }, cancellationToken);
+
+    /// <summary>Waits for a subscription to reach an offset, for as long as it has a subscriber and makes progress.</summary>
+    /// <returns>The offset at which it has stopped; null if it has arrived, or was retired.</returns>
+    public async ValueTask<JournalOffset?> FollowAsync(
+        StoredSubscription subscription, PartitionId partition, JournalOffset next, CancellationToken token)
+    {
+        var clock = engine.Plan.Scheduler.RunningClock(engine.Plan.Time);
+        var movedAt = clock.GetTimestamp();
+        var now = subscription;
+        for (var looks = 1; now?.NextIn(partition) is { } reached && reached < next; looks++)
+        {
+            if (now.State.Members.Count == 0 || clock.GetElapsedTime(movedAt) >= s_patience)
+                return reached;
+            Subscriber.SaveNow(engine.Plan.Jobs, now.Name);
+            await engine.Plan.Scheduler.DelayAsync(s_looks.After(looks), clock, token).ConfigureAwait(false);
+            Job.Heartbeat();
+            now = await FindSubscriptionAsync(now.Name, token).ConfigureAwait(false);
+            if (now?.NextIn(partition) > reached)
+                movedAt = clock.GetTimestamp();
+        }
+        return null;
+    }
 
     /// <summary>Waits until the record of a subscription has passed a position.</summary>
     public async ValueTask WaitForSubscriptionAsync(string name, Position position, CancellationToken cancellationToken)
@@ -169,6 +200,23 @@ internal sealed class RunningRegistry(BookEngine engine) : ConsumerRegistry(() =
             if (plan.Time.GetTimestamp() == before) // a test has stopped the clock
                 Subscriber.SaveNow(plan.Jobs, name);
         }
+    }
+
+    private async Task ReleaseHostedAsync(PartitionId partition, JournalOffset next, ConsumerTraits holding, CancellationToken token)
+    {
+        var running = await RunningAsync(ConsumerTraits.IsRegistered, partition, token).ConfigureAwait(false);
+        RequirePausedProjections(running);
+        await SettleAsync(holding, new(partition, next.Plus(-1)), token).ConfigureAwait(false);
+        running.Add(FailedTimers.Id); // its events never expire, and the TimerCarrier checks a cut for them
+        await RequireReactionsAsync(partition, next, running, token).ConfigureAwait(false);
+    }
+
+    private async Task RequireAsync(StoredSubscription subscription, PartitionId partition, JournalOffset next, CancellationToken token)
+    {
+        if (await FollowAsync(subscription, partition, next, token).ConfigureAwait(false) is { } reached)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Subscription '{subscription.Name}' has not read partition {partition} from offset {reached} on, so no events were " +
+                $"deleted. Run it, or retire it with Admin.RetireSubscriptionAsync or 'daybook subscriptions retire {subscription.Name}'.");
     }
 
     /// <summary>The book does not have a projection's checkpoint, so only a program that runs it can tell which events it needs.</summary>

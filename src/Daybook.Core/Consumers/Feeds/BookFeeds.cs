@@ -82,6 +82,11 @@ internal sealed class BookFeeds(
         },
         partition, cancellationToken);
 
+    public ValueTask<IEnumerable<string>> SubscriptionNamesAsync(CancellationToken cancellationToken) => closing.EndsAsync(
+        async (opening, token) =>
+            await (await opening.OpenedAsync(token).ConfigureAwait(false)).ListSubscriptionsAsync(token).ConfigureAwait(false),
+        storage, cancellationToken);
+
     public bool IsOwned(PartitionId partition) => owned(partition) is not null;
 
     /// <summary>What the ledgers of a partition hold, once they have had the time to show what was confirmed before this call.</summary>

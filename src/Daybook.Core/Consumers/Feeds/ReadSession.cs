@@ -10,6 +10,9 @@ internal sealed class ReadSession(RemovalCheck removals, ReadKind kind)
     /// <summary>Whether it must include all commands that were acknowledged before it began, which only their owners know.</summary>
     public bool IsCurrent { get; init; }
 
+    /// <summary>Which expired events make it fail.</summary>
+    public MissedEvents FailsAt { get; init; }
+
     /// <summary>Whether the reader must drop what it holds, and begin another attempt.</summary>
     public bool IsStale { get; private set; } = true;
 
@@ -37,3 +40,7 @@ internal sealed class ReadSession(RemovalCheck removals, ReadKind kind)
 
 /// <summary>While removals cannot be checked, a finite read fails, an endless one waits, and that of one stream continues.</summary>
 internal enum ReadKind { Finite, Endless, Stream }
+
+/// <summary>A reader with a position misses all expired events after it. One without misses only those that were written after it began.
+/// Retention waits for a named subscription, so that misses none.</summary>
+internal enum MissedEvents { None, New, All }

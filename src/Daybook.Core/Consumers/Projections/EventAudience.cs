@@ -20,7 +20,7 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Whether it gets the events of the engine that it does not name, too.</summary>
     public bool GetsEngineEvents { get; init; }
 
-    /// <summary>Whether it gets foreign events (<see cref="IEventDecoder.IsForeign"/>) undecoded, instead of parking at them.</summary>
+    /// <summary>Whether it gets foreign events (<see cref="IEventDecoder.IsForeign"/>) undecoded, if it takes raw events.</summary>
     public bool GetsForeignEvents { get; init; }
 
     /// <summary>Whether it gets only the events that it names, as the engine's own readers do.</summary>
@@ -75,6 +75,9 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         : Named == Timers.Named ? static () => s_timers
         : null;
 
+    /// <summary>See <see cref="EventUses.TakesRawEvents"/>.</summary>
+    private Func<RegisteredEvents, bool> TakesRawEvents { get; init; } = static _ => true;
+
     /// <summary>How many partitions it gets in one order; 0 if they come independently.</summary>
     private int MergedPartitions { get; init; }
 
@@ -127,9 +130,10 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         return batch;
     }
 
-    /// <summary>A reader that has a class for an unregistered type needs its events, so it parks at them.</summary>
+    /// <summary>A reader of event classes may need an unregistered type, so it parks at such events.</summary>
     public bool GetsUndecoded(RecordedEvent recorded, IEventDecoder decoder) =>
-        GetsForeignEvents && decoder.IsForeign(recorded) && !Named.Value.Contains(recorded.Type);
+        GetsForeignEvents && decoder.IsForeign(recorded) && !Named.Value.Contains(recorded.Type) && Handled is null
+        && TakesRawEvents(decoder.Registered);
 
     /// <summary>A batch without the events that it is known not to get.</summary>
     public FeedBatch Narrow(FeedBatch batch) =>
@@ -143,6 +147,7 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         {
             Code = reader,
             Uses = read,
+            TakesRawEvents = events => uses.Value?.TakesRawEvents(events) ?? !EventUses.OfApplication(events).Any(),
             Declared = declared,
             Order = OrderRule.Of(reader),
             Handles = reader.GetCustomAttribute<ProjectionAttribute>()?.Handles ?? HandledRemovals.None,

@@ -9,13 +9,9 @@ namespace Daybook.Projections;
 /// <param name="feed">What it reads.</param>
 internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed) : BatchSource(setup)
 {
-    private const int MostLoggedTypes = 100;
-
     private readonly ProjectionRunnerContext _context = setup.Context;
     private readonly RunnerMachine _machine = setup.Machine;
     private readonly ProjectionId _consumer = setup.Writer.Projection;
-    private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
-    private readonly Lock _lock = new();
     private readonly TailReader? _tail = setup is { Pause: null, Build.Feed: null, Audience.Mirror: null } ? setup.Site.Tail.Join() : null;
     private BatchMemory? _usual, _small, _paced;
     private BatchLease? _lease;
@@ -176,15 +172,5 @@ internal abstract class FeedBatches(RunnerSetup setup, IEventFeed feed) : BatchS
         : feed is PartitionFeed owned ? owned.ReadFilteredAsync(from, limit, filter, stop)
         : feed.ReadAsync(from, limit.Records, stop);
 
-    private bool StaysUndecoded(RecordedEvent recorded)
-    {
-        if (!Audience.GetsUndecoded(recorded, _context.Decoder))
-            return false;
-        bool isFirst;
-        lock (_lock)
-            isFirst = _undecoded.Count < MostLoggedTypes && _undecoded.Add(recorded.Type);
-        if (isFirst)
-            _context.Logger.Undecoded(_consumer.Label, recorded.Type, recorded.Position);
-        return true;
-    }
+    private bool StaysUndecoded(RecordedEvent recorded) => Audience.GetsUndecoded(recorded, _context.Decoder);
 }

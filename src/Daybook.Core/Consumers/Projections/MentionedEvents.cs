@@ -31,6 +31,7 @@ internal sealed class MentionedEvents(Type? reader)
     private bool _isComplete = true;
     private bool _isOneMethod;
     private bool _comparesTypes;
+    private bool _testsForRawBody;
 
     public static EventUses UsesOf(MethodInfo reader) => new MentionedEvents(reader.DeclaringType) { _isOneMethod = true }.Find([reader]);
 
@@ -64,7 +65,10 @@ internal sealed class MentionedEvents(Type? reader)
         }
         var listed = _comparesTypes ? _listed : [];
         _tested.UnionWith(listed);
-        return new(_names, _mentioned, _tested) { IsComplete = _isComplete && !_seen.IsExceeded, Listed = listed };
+        return new(_names, _mentioned, _tested)
+        {
+            IsComplete = _isComplete && !_seen.IsExceeded, Listed = listed, TestsForRawBody = _testsForRawBody,
+        };
     }
 
     private void Read(MethodBase method, int depth)
@@ -73,7 +77,11 @@ internal sealed class MentionedEvents(Type? reader)
             Follow(step, depth);
         foreach (var parameter in method.GetParameters()) // an overload that is found at run time need not use its event
             Note(parameter.ParameterType);
-        _tested.UnionWith(TestedBy(method, isReader: depth == 0));
+        var tested = TestedBy(method).ToList();
+        _testsForRawBody |= tested.Contains(typeof(RecordedEvent));
+        _tested.UnionWith(tested);
+        if (depth == 0) // the reader's own overloads
+            _tested.UnionWith(method.GetParameters().Select(parameter => parameter.ParameterType));
         _names.UnionWith(CodeReader.TextsOf(method).Where(EngineEvents.Has));
         var members = CodeReader.MembersOf(method, withTypes: true).ToList();
         var escapes = new EventEscapes(_isOneMethod ? null : reader, assembly => TypesOf(assembly).Length > 0);
@@ -92,9 +100,9 @@ internal sealed class MentionedEvents(Type? reader)
         }
     }
 
-    /// <summary>The types that a method expects events to have: in patterns, casts, <c>OfType</c>, calls like <c>On&lt;T&gt;</c>, and the
-    /// reader's own overloads. Creating or deserializing an event is no such use.</summary>
-    private IEnumerable<Type> TestedBy(MethodBase method, bool isReader) => CodeReader.Read(method)
+    /// <summary>The types that a method expects events to have: in patterns, casts, <c>OfType</c>, and calls like <c>On&lt;T&gt;</c>.
+    /// Creating or deserializing an event is no such use.</summary>
+    private IEnumerable<Type> TestedBy(MethodBase method) => CodeReader.Read(method)
         .SelectMany(each => each switch
         {
             { Code: ILOpCode.Isinst or ILOpCode.Castclass or ILOpCode.Unbox_any } => [(Type)CodeReader.Resolve(method, each)],
@@ -102,8 +110,7 @@ internal sealed class MentionedEvents(Type? reader)
                 && (called.Name == nameof(Enumerable.OfType) || (TypesOf(called.Module.Assembly).Length > 0 && TestsItsArgument(called)))
                 => called.GetGenericArguments(),
             _ => Type.EmptyTypes,
-        })
-        .Concat(isReader ? method.GetParameters().Select(parameter => parameter.ParameterType) : []);
+        });
 
     /// <summary>Whether a generic method takes a callback for its type argument, or tests for that type itself.</summary>
     private static bool TestsItsArgument(MethodInfo called)

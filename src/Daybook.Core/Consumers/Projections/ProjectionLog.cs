@@ -35,19 +35,10 @@ internal static partial class ProjectionLog
     [LoggerMessage(1104, LogLevel.Error, "{Projection} on partition {Partition} is stopped: {Reason}")]
     private static partial void Refused(this ILogger logger, string projection, PartitionId partition, string? reason);
 
-    [LoggerMessage(1116, LogLevel.Warning,
-        "{Projection} receives events of type '{Type}' undecoded, because the type is not registered; the first is at {Position}")]
-    internal static partial void Undecoded(this ILogger logger, string projection, string type, Position position);
-
     [LoggerMessage(1540, LogLevel.Information,
         "'{Consumer}' gets EventRedacted, because it takes every event and its code cannot be read completely. To decide that yourself, " +
         "add [ReceivesEngineEvents(typeof(EventRedacted))] to it, or [ReceivesEngineEvents] for none")]
     internal static partial void MayHandleRedactions(this ILogger logger, string consumer);
-
-    [LoggerMessage(1541, LogLevel.Warning,
-        "'{Consumer}' threw {Error} at the EventRedacted at {Position}, and continues without it. If it should handle redactions, fix " +
-        "it, add [ReceivesEngineEvents(typeof(EventRedacted))], and remove the old value. Otherwise add [ReceivesEngineEvents]")]
-    internal static partial void PassedOverRedaction(this ILogger logger, string consumer, Position position, string error);
 
     [LoggerMessage(1340, LogLevel.Warning,
         "The sink has lost commits of {Projection} on partition {Partition}, which goes back from offset {From} to {To}")]

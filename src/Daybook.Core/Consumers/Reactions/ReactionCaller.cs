@@ -4,12 +4,11 @@ using Daybook.Core.Partition;
 using Daybook.Diagnostics;
 using Daybook.Projections;
 using Daybook.Scheduling;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Reactions;
 
 /// <summary>Calls the code of a reaction, with its context, its deadline and its trace.</summary>
-internal sealed partial class ReactionCaller(string name, IReaction reaction, TimeProvider time, Scheduler scheduler, Func<ILogger> logger)
+internal sealed class ReactionCaller(string name, IReaction reaction, TimeProvider time, Scheduler scheduler)
 {
     private readonly Promise<IReactingBook> _book = new(scheduler);
 
@@ -69,16 +68,13 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         {
             await ConsumerThreads.CallAsync(scheduler, () => ReactAsync(context, book, cancellationToken)).ConfigureAwait(false);
         }
-        catch (Exception e) when (projected.IsTentative && !cancellationToken.IsCancellationRequested && RejectsNotice(e, delivery))
+        catch (Exception e) when (projected.IsTentative && !cancellationToken.IsCancellationRequested && !TransientErrors.Is(e))
         {
-            logger().PassedOverRedaction(ProjectionId.ReactionPrefix + name, projected.Recorded.Position, e.GetType().Name);
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"It threw at an EventRedacted: {ExceptionText.Of(e)} If it should handle redactions, fix it, and add " +
+                "[ReceivesEngineEvents(typeof(EventRedacted))] to its class. Otherwise add [ReceivesEngineEvents].", e);
         }
-        await LogUnrecordedAsync(context, cancellationToken).ConfigureAwait(false);
     }
-
-    /// <summary>A reaction that calls every error transient would otherwise retry a notice that it does not know for ever.</summary>
-    private bool RejectsNotice(Exception error, Delivery delivery) =>
-        !TransientErrors.Is(error) && (delivery.Attempts > 1 || !reaction.IsTransient(error));
 
     /// <summary>An operator's retry begins a new chain of commands: otherwise one that was stopped as endless could only be
     /// skipped.</summary>
@@ -92,6 +88,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         var context = new ReactionContext(local, id, book)
         {
             Attempt = delivery.Attempts, IsResumed = delivery.IsResumed, SendStep = SendStepAsync,
+            Settle = (step, token) => whole.SettleAsync(step, scope, token),
         };
         if (!context.IsResumed)
             context.FromEvent = context.FromEvent with { Headers = CommandChain.After(projected.Recorded.Metadata) };
@@ -133,26 +130,4 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         using var cause = CommandCause.Enter(context.Recorded.Metadata);
         await reaction.ReactAsync(context, cancellationToken).ConfigureAwait(false);
     }
-
-    /// <summary>The book does not record a rejection by a behavior, so the log is its only trace.</summary>
-    private async ValueTask LogUnrecordedAsync(ReactionContext context, CancellationToken cancellationToken)
-    {
-        foreach (var (command, commandId, reason) in context.Rejections?.ToArray() ?? [])
-        {
-            try
-            {
-                if (logger() is var log && log.IsEnabled(LogLevel.Warning)
-                    && await context.Book.OutcomeOfAsync(commandId, cancellationToken: cancellationToken).ConfigureAwait(false) is null)
-                    LogUnrecorded(log, command.Name, name, context.Recorded.Position, reason);
-            }
-            catch (Exception e) when (e is DaybookException or OperationCanceledException)
-            {
-                // The reaction has done its work, which must not be repeated for the sake of a log line.
-            }
-        }
-    }
-
-    [LoggerMessage(1117, LogLevel.Warning,
-        "A behavior rejected the command {Command} that reaction '{Reaction}' sent for the event at {Position}: {Reason}")]
-    private static partial void LogUnrecorded(ILogger logger, string command, string reaction, Position position, string reason);
 }

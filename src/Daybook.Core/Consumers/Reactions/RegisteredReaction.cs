@@ -20,7 +20,7 @@ internal sealed class RegisteredReaction : SideEffect
     {
         (_policy, _concurrency, _scheduler) = (reaction.Retry, reaction.Concurrency, scheduler);
         ReactionSettings.Check(id, _policy, _concurrency);
-        Caller = new ReactionCaller(Name, reaction, time, scheduler, () => Logger)
+        Caller = new ReactionCaller(Name, reaction, time, scheduler)
         {
             LostSteps = () => InBook?.Holds().Steps.Where(step => step.Reaction == Name) ?? [],
         };

@@ -48,7 +48,12 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await FilterNames.CheckAsync(this, filter, mayFail: true, cancellationToken).ConfigureAwait(false);
-        var session = new ReadSession(journals.Removals, isEndless ? ReadKind.Endless : ReadKind.Finite) { IsCurrent = !isEndless };
+        from = BookPosition.Beginning.Equals(from) ? null : from;
+        var session = new ReadSession(journals.Removals, isEndless ? ReadKind.Endless : ReadKind.Finite)
+        {
+            IsCurrent = !isEndless,
+            FailsAt = filter is { SkipsExpired: true } ? MissedEvents.None : from is null ? MissedEvents.New : MissedEvents.All,
+        };
         while (session.TryBegin())
         {
             await foreach (var batch in ReadBatchesAsync(from, filter, session, cancellationToken).ConfigureAwait(false))
@@ -74,7 +79,7 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         BookPosition? from, EventFilter? filter, ReadSession session, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var selection = SelectionOf(filter);
+        var selection = new EventSelection(filter, Feeds.Map, models, findsExpired: session.FailsAt == MissedEvents.All);
         var needsEnds = session is { IsCurrent: true, First: null };
         var (position, opened) = await BeginAsync(from, selection, needsEnds, cancellationToken).ConfigureAwait(false);
         var (ends, fromCut) = session.First ??= (opened.ToDictionary(feed => feed.Partition, feed => feed.End),
@@ -92,6 +97,8 @@ internal sealed class BookReader(TransactionReaders journals, CurrentModel model
         {
             if (!fromCut.Contains(next.Partition))
                 CutCommits.RequireNone(next.Batch, next.Partition);
+            if (session.FailsAt == MissedEvents.All || (session.FailsAt == MissedEvents.New && next.Batch.First >= ends[next.Partition]))
+                selection.RequireNoneExpired(next.Batch, next.Partition);
             var events = selection.CountedIn(next.Batch);
             await models.Now.Codec.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
             var after = new ReadPlace(next.Batch.Next);

@@ -16,11 +16,13 @@ internal sealed class EventSelection
     private readonly HashSet<string>? _types;
     private readonly PartitionId? _only;
     private readonly bool _includesEngineEvents;
+    private readonly RangeTraits _expired;
     private ExpandedTypes? _expanded;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a condition that no event can fulfil.</exception>
-    public EventSelection(EventFilter? filter, PartitionMap map, CurrentModel models)
+    public EventSelection(EventFilter? filter, PartitionMap map, CurrentModel models, bool findsExpired = false)
     {
+        _expired = findsExpired && filter?.Types is not null ? RangeTraits.Expired : RangeTraits.None; // their types are lost
         if (filter?.Tenant is { } tenant)
             _scope = models.Now.Codec.Reserved.Checked(TenantScope.Named(tenant));
         if (filter?.Category is { } category)
@@ -72,6 +74,20 @@ internal sealed class EventSelection
         if (_types is not null)
             return Expanded(_types).Contains(recorded.Type);
         return _includesEngineEvents || (_prefix is null ? !EngineEvents.Has(recorded.Type) : EngineEvents.IsShownInStream(recorded));
+    }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: the batch may have lost a selected event.</exception>
+    public void RequireNoneExpired(FeedBatch batch, PartitionId partition)
+    {
+        foreach (var stream in batch.ExpiredStreams ?? [])
+        {
+            if (stream.Value.StartsWith(_prefix ?? "", StringComparison.Ordinal) && _scope.Contains(stream)
+                && _group?.Contains(stream) != false && !_models.Tenants.IsDeleted(stream))
+                throw new DaybookException(ErrorCode.Truncated,
+                    $"Events of the category {stream.Value.Split('/')[0]} have expired before this reader got them, at or after offset " +
+                    $"{batch.First} of partition {partition}. To continue without them, set SkipsExpired in its EventFilter. If it needs " +
+                    "only another category, set Category. To keep events until they are read, use a named subscription.");
+        }
     }
 
     /// <summary>One of its events as the reader gets it: a tenant sees its own names.</summary>
@@ -139,9 +155,9 @@ internal sealed class EventSelection
 
     /// <summary>A notice is stored in a stream that names neither the category nor the tenant that it is about.</summary>
     private RangeFilter? RangesOf(HashSet<string>? types) => types?.Contains(EngineEvents.Redacted) == true
-        ? RangeFilter.Of(_categories?.Append(EngineEvents.PartitionCategory), types, null, RangeTraits.None)
+        ? RangeFilter.Of(_categories?.Append(EngineEvents.PartitionCategory), types, null, _expired)
         : RangeFilter.Of(_categories, types, _scope.Tenant,
-            (_prefix is null ? !_scope.IsNone : types?.Any(IsOfEngine) == true) ? RangeTraits.Notices : RangeTraits.None);
+            _expired | ((_prefix is null ? !_scope.IsNone : types?.Any(IsOfEngine) == true) ? RangeTraits.Notices : RangeTraits.None));
 
     private static bool IsOfEngine(string type) => type.StartsWith("daybook.", StringComparison.Ordinal);
 

@@ -64,6 +64,7 @@ internal sealed class FeedLane(MeasuredFeed feed, JournalOffset from, JournalOff
         else
             (_cursor, Head, _batch, _events) = (batch.Next, null, null, []);
         return _index - start == events.Count ? batch
-            : TagCopies.Batch(first, _cursor, [.. events.Take(start.._index)]) with { HasCutCommit = batch.HasCutCommit };
+            : TagCopies.Batch(first, _cursor, [.. events.Take(start.._index)])
+                with { HasCutCommit = batch.HasCutCommit, ExpiredStreams = batch.ExpiredStreams };
     }
 }

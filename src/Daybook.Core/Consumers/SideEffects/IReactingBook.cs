@@ -29,6 +29,9 @@ internal interface IReactingBook : IDaybook
     /// <summary>The book as the reactions to a tenant's events see it.</summary>
     IDaybook In(TenantScope scope);
 
+    /// <inheritdoc cref="ReactionContext.Settle"/>
+    ValueTask<Outcome?> SettleAsync(RefusedStep step, TenantScope scope, CancellationToken cancellationToken);
+
     /// <summary>The stream that <see cref="RecordAsync"/> writes to in a partition.</summary>
     StreamId OwnStreamIn(PartitionId partition);
 

@@ -22,7 +22,7 @@ internal sealed class AttemptRecorder(SubscriptionContext context)
     public async ValueTask<bool> TryRecordAsync(DeliveredEvent delivery, CancellationToken cancellationToken)
     {
         var (handover, held, isRecorded) = (context.Handover, context.Handover.InHand!.Held, false);
-        var attempt = handover.IsSuspect ? AttemptRecord.Of(delivery.Recorded, delivery.Attempt, context.Time.GetUtcNow()) : null;
+        var attempt = handover.IsSuspect ? AttemptRecord.Of(delivery.Stored, delivery.Attempt, context.Time.GetUtcNow()) : null;
         handover.Attempt = attempt;
         try
         {

@@ -31,7 +31,7 @@ internal sealed class FailedAttempts(PartitionId partition, IEnumerable<AttemptR
         return (found.Count, TimeSpan.FromTicks(Math.Clamp((found.At + pause - time.GetUtcNow()).Ticks, 0, pause.Ticks)));
     }
 
-    public void Note(DeliveredEvent failed) => Replace(failed.Recorded, failed.Attempt);
+    public void Note(DeliveredEvent failed) => Replace(failed.Stored, failed.Attempt);
 
     /// <summary>The event is done or parked.</summary>
     public void Forget(RecordedEvent recorded)

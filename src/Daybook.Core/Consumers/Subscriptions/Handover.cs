@@ -110,7 +110,7 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
     public bool IsEarlyCopy(int partitions)
     {
         lock (_lock)
-            return _ordered.Length == partitions && !_inHand!.IsReplay && EngineEvents.IsEarlyErasure(_delivery!.Recorded, partitions);
+            return _ordered.Length == partitions && !_inHand!.IsReplay && EngineEvents.IsEarlyErasure(_delivery!.Stored, partitions);
     }
 
     /// <summary>Call it when a partition may no longer be in the way of the others.</summary>

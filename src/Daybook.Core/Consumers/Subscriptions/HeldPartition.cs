@@ -219,14 +219,14 @@ internal sealed class HeldPartition : IAsyncDisposable
     /// or has given the partition to another subscriber.</returns>
     private async ValueTask<bool> ParkAsync(DeliveredEvent delivery, string reason, bool isReplay)
     {
-        var stored = delivery.Recorded with { Stream = _context.Scope.Stored(delivery.Recorded.Stream) }; // decides its partition
-        var parked = ParkedRecord.Of(stored, _context.Reader.Redact(delivery.Recorded, reason), _context.Time.GetUtcNow());
+        var stored = delivery.Stored with { Stream = _context.Scope.Stored(delivery.Stored.Stream) }; // decides its partition
+        var parked = ParkedRecord.Of(stored, _context.Reader.Redact(delivery.Stored, reason), _context.Time.GetUtcNow());
         var passed = KeyValuePair.Create(Partition, isReplay ? default : delivery.After);
         var state = await _context.TryChangeAsync(found => found.Holds(_context.Member, Partition)
             && found.With(parked).Passed([passed]) is var after && after.HasRoom(isReplay) ? after : found).ConfigureAwait(false);
         if (state?.Parked.Contains(parked) != true)
             return false;
-        Attempts.Forget(delivery.Recorded);
+        Attempts.Forget(delivery.Stored);
         if (!isReplay)
             Pass(delivery.After);
         await _context.TryApplyNotesAsync(Partition).ConfigureAwait(false);

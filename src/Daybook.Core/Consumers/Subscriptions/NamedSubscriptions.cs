@@ -17,7 +17,7 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
     /// <summary>The events that the loops of this process are handling, with their stored names.</summary>
     public IEnumerable<(string Name, RecordedEvent Event)> InHand =>
         from each in _subscribers.Values
-        let recorded = each.Handover.InHand?.Given?.Recorded
+        let recorded = each.Handover.InHand?.Given?.Stored
         where recorded is not null
         let scope = each.Filter?.Tenant is { } tenant ? TenantScope.Named(tenant) : default
         select (each.Name, recorded with { Stream = scope.Stored(recorded.Stream) });
@@ -28,11 +28,14 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
     /// <summary>The book's supervisor; null in a client of silos.</summary>
     public JobSupervisor? Jobs { get; init; }
 
+    public required FormerNames Former { get; init; }
+
     /// <summary>Shares a subscription with all others of its name for as long as it is enumerated.</summary>
     public async IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
         string name, EventFilter? filter, BookPosition? from, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        BufferedLoops.RequireNone(name);
         var selection = reader.SelectionOf(filter);
         var member = scheduler.NewId().ToString("N");
         var record = new SubscriptionRecord(partitions, name) { Member = member };
@@ -40,6 +43,9 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
 
         // An existing subscription cannot change its filter.
         await FilterNames.CheckAsync(reader, filter, mayFail: found is null, cancellationToken).ConfigureAwait(false);
+        if (found is null && from is null)
+            await Former.RequireNoneAsync(name, selection.Stored, cancellationToken).ConfigureAwait(false);
+        from = BookPosition.Beginning.Equals(from) ? null : from;
         var position = found?.Position ?? (await reader.StartOfAsync(from, selection, cancellationToken).ConfigureAwait(false)).ToString();
         var handover = new Handover(scheduler, time);
         var context = new SubscriptionContext(member, record, reader, filter ?? new EventFilter(), handover, scheduler, time)
@@ -65,7 +71,15 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
                 if (!await handover.MayDeliverAsync(cancellationToken).ConfigureAwait(false))
                     continue;
                 if (!handover.IsEarlyCopy(feeds.Map.Count))
+                {
                     yield return delivery;
+                    if (!delivery.IsSeen)
+                    {
+                        handover.KeepOrReturn(isWanted: false); // the event has not failed
+                        cancellationToken.ThrowIfCancellationRequested();
+                        throw BufferedLoops.Unseen(name);
+                    }
+                }
                 handover.Settle(); // the loop has asked for the next one
             }
         }

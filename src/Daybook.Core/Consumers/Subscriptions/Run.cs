@@ -64,7 +64,7 @@ internal sealed class Run(HeldPartition held, IReadOnlyList<BookEvent> events, i
 
     private void Acknowledge(DeliveredEvent done)
     {
-        held.Attempts.Forget(done.Recorded);
+        held.Attempts.Forget(done.Stored);
         if (!isReplay)
             held.Pass(done.After);
         _attempt = 1;

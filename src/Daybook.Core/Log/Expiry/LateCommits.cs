@@ -5,14 +5,19 @@ internal sealed class LateCommits
 {
     private readonly HashSet<TransactionId> _open = [];
 
-    /// <summary>Notes the next record of the ledger.</summary>
-    public void Add(in JournalRecord record)
+    /// <summary>The offset that a reader must reach to lose nothing when a journal is cut.</summary>
+    public static async ValueTask<JournalOffset> EndOfCutAsync(
+        JournalReader journal, JournalOffset cut, JournalOffset head, CancellationToken cancellationToken)
     {
-        if (record.Step == TransactionStep.Prepared)
-            _open.Add(record.Transaction);
-        else if (record.Step is TransactionStep.Committed or TransactionStep.Aborted)
-            _open.Remove(record.Transaction);
+        var late = new LateCommits();
+        var start = journal.Manifest.Start;
+        await foreach (var (_, _, (id, step)) in CutRecord.ReadAsync(journal, start, cut, cancellationToken).ConfigureAwait(false))
+            late.Add(id, step);
+        return await late.EndAsync(journal, cut, head, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Notes the next record of the ledger.</summary>
+    public void Add(in JournalRecord record) => Add(record.Transaction, record.Step);
 
     /// <summary>The offset that a reader must reach to have all committed events that the ledger stores.</summary>
     /// <param name="journal">The journal.</param>
@@ -30,5 +35,13 @@ internal sealed class LateCommits
                 return offset.Plus(1);
         }
         return head;
+    }
+
+    private void Add(TransactionId transaction, TransactionStep step)
+    {
+        if (step == TransactionStep.Prepared)
+            _open.Add(transaction);
+        else if (step is TransactionStep.Committed or TransactionStep.Aborted)
+            _open.Remove(transaction);
     }
 }

@@ -20,6 +20,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     private readonly JournalCursor _entries = new(journal, from);
     private RecordReader _records = new(journal);
     private RangeSkipper? _skipper;
+    private HashSet<StreamId>? _expiredStreams;
     private bool _lacksEvents;
     private bool _hasCutCommit;
     private bool _withCopies;
@@ -68,7 +69,12 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
         if (Next <= first)
             return null;
         var batch = withCopies ? new FeedBatch(first, Next, events) : TagCopies.Batch(first, Next, events);
-        return batch with { LacksEvents = _lacksEvents, HasCutCommit = _hasCutCommit, StoredBytes = _read.Stored };
+        var expired = _expiredStreams;
+        _expiredStreams = null;
+        return batch with
+        {
+            LacksEvents = _lacksEvents, ExpiredStreams = expired, HasCutCommit = _hasCutCommit, StoredBytes = _read.Stored,
+        };
     }
 
     /// <summary>Reads the next records for a reader by transaction, which holds three such batches of each partition.</summary>
@@ -194,6 +200,8 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
         _lacksEvents |= slice.HasExpired;
         if (slice.HasExpired)
             Expired?.Add(slice);
+        if (slice.HasExpired && !Placeholder.Is(slice))
+            (_expiredStreams ??= []).Add(slice.Stream);
         foreach (var recorded in slice.HasExpired ? [] : slice.Events(partition))
         {
             if (!_withCopies && !TagCopies.IsFirstOfCategory(recorded))

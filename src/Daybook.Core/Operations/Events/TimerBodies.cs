@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Operations;
@@ -31,6 +32,10 @@ internal static class TimerBodies
         }
         return ended;
     }
+
+    /// <summary>Whether an event hands a timer to <see cref="FailedTimers"/>.</summary>
+    public static bool HasFailed(RecordedEvent recorded) => recorded.Type == EngineEvents.Ended && !CustomHeaders.IsCopy(recorded.Metadata)
+        && Parse(recorded) is { } body && Member(body, "failed")?.Value.ValueKind == JsonValueKind.Object;
 
     /// <summary>The body of a <see cref="TimersEnded"/>.</summary>
     /// <param name="sample">An event that sets a timer. The names get its case.</param>

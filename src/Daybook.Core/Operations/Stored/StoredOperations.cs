@@ -39,6 +39,9 @@ internal sealed partial class StoredOperations(StoredBook book, KeySource keys, 
         return await ConsumerRegistry.Of(book).DescribeSubscriptionsAsync([.. ends], cancellationToken).ConfigureAwait(false);
     }
 
+    public override Task<IReadOnlyList<string>> FindPendingWorkAsync(CancellationToken cancellationToken) =>
+        PendingWork.FindAsync(book, cancellationToken);
+
     public override Task RetireSubscriptionAsync(string name, CancellationToken cancellationToken) =>
         ConsumerRegistry.Of(book).RetireSubscriptionAsync(name, Scheduler.ThreadPool, TimeProvider.System, cancellationToken);
 

@@ -20,6 +20,7 @@ internal sealed class DecisionPlan
     private readonly Tombstones _tombstones;
     private AmbiguousTimers? _timers;
     private DecisionDraft? _draft;
+    private WriteRequest? _request;
     private bool _isConstrained;
     private bool _isWholeGuess;
 
@@ -55,6 +56,7 @@ internal sealed class DecisionPlan
         _routing.Clear();
         _folder.Begin(null, 0);
         Missing.Clear();
+        _request = null;
         _timers = null;
         (_draft, _isConstrained, _isWholeGuess, HasFoldedInPlace) = (null, false, false, false);
     }
@@ -72,6 +74,7 @@ internal sealed class DecisionPlan
         AggregateLookup? lookup, long time, bool guesses)
     {
         Clear();
+        _request = request;
         _folder.Begin(request, time);
         decision?.CopyTo(_emissions);
         if (decision is not null && _pending is not null && request.Binding is { LostTimers: [_, ..] })
@@ -221,9 +224,22 @@ internal sealed class DecisionPlan
         if (_tombstones.Has(target.Stream.Value))
             throw new TombstoneException(target.Stream);
         target.Model.Spent.Add(before.State);
-        var write = _folder.Write(target, before, events);
+        var write = _pending is null || target.Model.Conventions.Deletions is null
+            ? _folder.Write(target, before, events)
+            : WriteEndingTimers(target, before, events);
         _writes.Add(write);
         HasFoldedInPlace |= ReferenceEquals(write.State, before.State) && !target.Model.Form.IsCopiedToFold(before.State);
         _isConstrained |= target.Model.Constraint is not null;
+    }
+
+    /// <summary>The timers of a deleted state would fire for the next one with its key. Those that this decision sets stay.</summary>
+    private StreamWrite WriteEndingTimers(Target target, StreamState before, ArraySegment<object> events)
+    {
+        string[] decided = [.. events.Select(AmbiguousTimers.NameOf).OfType<string>()];
+        var write = _folder.Write(target, before, events);
+        if (!_folder.HasDeleted)
+            return write;
+        var names = (_request!.LoadedTimers ??= new(_pending!)).NamesOf(target, before.Version);
+        return _folder.WithCancellations(target, write, names.Except(decided));
     }
 }

@@ -11,6 +11,9 @@ internal sealed class EventFolder(bool checks)
     private long _time;
     private EventMetadata? _metadata;
 
+    /// <summary>Whether an event of the last write has deleted the state, even if a later one has created it again.</summary>
+    public bool HasDeleted { get; private set; }
+
     /// <summary>The streams of the current command that get only timers, or events that their states do not take.</summary>
     public List<StreamId> Unchanged { get; } = [];
 
@@ -30,6 +33,7 @@ internal sealed class EventFolder(bool checks)
     {
         var (state, version) = before;
         var mayBeDeleted = target.Model.Conventions is { Deletions: not null } or { Fallback: not null };
+        HasDeleted = false;
         var isKnown = version == 0 || state is not null || mayBeDeleted;
         var isCreated = false;
         var isChanged = false;
@@ -41,6 +45,7 @@ internal sealed class EventFolder(bool checks)
             var earlier = state;
             var isOwn = events[i] is not (TaggedEvent or EventData);
             var isFolded = isKnown && Fold(target, ref state, events[i], emitted, context, isPrivate: state != before.State);
+            HasDeleted |= earlier is not null && state is null;
             isChanged |= isFolded && events[i] is not (ScheduledCommand or CancelledCommand);
             if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
                 (timers ??= []).Add((i, timer.Command));
@@ -56,6 +61,17 @@ internal sealed class EventFolder(bool checks)
         if (timers is not null)
             target.Model.Codec.Transform.SealCommands(events, timers, target.Stream);
         return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
+    }
+
+    /// <summary>Adds the cancellations of timers to a write that has deleted its state.</summary>
+    public StreamWrite WithCancellations(Target target, StreamWrite write, IEnumerable<string> names)
+    {
+        object[] events = [.. names.Select(name => new CancelledCommand(name))];
+        if (events.Length == 0)
+            return write;
+        var added = Write(target, new StreamState(write.State, write.LastVersion), events);
+        Unchanged.Remove(target.Stream);
+        return added with { Events = (object[])[.. write.Events, .. events] };
     }
 
     /// <returns>Null if nothing can read it.</returns>

@@ -8,6 +8,12 @@ internal interface IPendingTimers
     /// <summary>Reads what an aggregate has under the name of a timer, including every acknowledged command.</summary>
     ValueTask<FoundTimer> FindAsync(Target aggregate, string name, CancellationToken cancellationToken);
 
+    /// <summary>Reads the names of the timers that an aggregate has set and not cancelled, including every acknowledged command.</summary>
+    /// <param name="aggregate">The aggregate.</param>
+    /// <param name="known">An earlier result, so that only later events are read.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    ValueTask<TimerNames> FindNamesAsync(Target aggregate, TimerNames known, CancellationToken cancellationToken);
+
     /// <summary>Warns that a decision about a timer has found one with the same name in another candidate.</summary>
     /// <param name="command">The name of the command.</param>
     /// <param name="addressed">The aggregate that gets the decision's event.</param>
@@ -21,3 +27,9 @@ internal interface IPendingTimers
 /// <param name="Command">The stored name of the timer's command; null if no timer is pending.</param>
 /// <param name="Candidates">Its <see cref="CandidatesHeader"/>; null for none.</param>
 internal readonly record struct FoundTimer(long Version, string? Command, string? Candidates);
+
+/// <summary>The timers that an aggregate may have at a version. Some may have fired.</summary>
+internal sealed record TimerNames(long Version, string[] Names)
+{
+    public static TimerNames None { get; } = new(0, []);
+}

@@ -10,6 +10,7 @@ internal sealed class LoadedTimers(IPendingTimers source)
     private const int MaxLoads = 5;
 
     private readonly Dictionary<(StreamId Stream, string Name), FoundTimer> _found = [];
+    private readonly Dictionary<StreamId, (TimerNames Found, int Loads)> _names = [];
     private int _loads;
 
     public FoundTimer Of(StreamId stream, string name) => _found.GetValueOrDefault((stream, name));
@@ -21,6 +22,23 @@ internal sealed class LoadedTimers(IPendingTimers source)
             .Select(each => (each.Aggregate, each.Name)).Distinct().ToList();
         if (stale.Count > 0 && _loads < MaxLoads)
             throw new TimersNeededException(token => LoadAsync(stale, token));
+    }
+
+    /// <summary>The names of all timers that an aggregate may have at a version.</summary>
+    /// <exception cref="LoadNeededException">They have not been read at that version.</exception>
+    public string[] NamesOf(Target aggregate, long version)
+    {
+        var (known, loads) = _names.GetValueOrDefault(aggregate.Stream, (TimerNames.None, 0));
+        if (known.Version == version)
+            return known.Names;
+        if (loads == MaxLoads)
+            throw new DaybookException(ErrorCode.Overloaded,
+                $"'{aggregate.Stream}' changed each time that its timers were read for its deletion. Nothing was written; try again.");
+        throw new TimersNeededException(async token =>
+        {
+            var found = await source.FindNamesAsync(aggregate, known, token).ConfigureAwait(false);
+            _names[aggregate.Stream] = (found, loads + 1);
+        });
     }
 
     private async Task LoadAsync(List<(Target Aggregate, string Name)> timers, CancellationToken cancellationToken)

@@ -13,9 +13,9 @@ namespace Daybook.Core.Partition;
 /// </summary>
 /// <param name="router">Finds the owner.</param>
 /// <param name="services">What the partitions share.</param>
-/// <param name="settle">Waits until all projections have durably applied a partition's records before an offset.</param>
+/// <param name="settle">Waits until no consumer needs the records that are cut off.</param>
 internal sealed class JournalTruncation(PartitionRouter router, PartitionServices services,
-    Func<PartitionId, JournalOffset, CancellationToken, ValueTask> settle)
+    Func<PartitionOwner, TruncationPlan, CancellationToken, ValueTask> settle)
 {
     private const int SnapshotsAtOnce = 256;
 
@@ -48,7 +48,7 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
             return plan.Start;
         await RequireStates(cancellationToken).ConfigureAwait(false);
         await KeepStatesAsync(owner, plan, cancellationToken).ConfigureAwait(false);
-        await settle(owner.Id, plan.Recorded, cancellationToken).ConfigureAwait(false);
+        await settle(owner, plan, cancellationToken).ConfigureAwait(false);
         using var turn = await _cutting.GetOrAdd(owner.Id, _ => new AsyncLock(services.Scheduler)).EnterAsync(cancellationToken)
             .ConfigureAwait(false);
         if (plan.Start <= owner.Journal.Manifest.Start) // another call has cut meanwhile

@@ -21,7 +21,7 @@ internal sealed class Cleanup(Life life)
         if (isAged)
             await _aging.ForTruncationAsync();
         var heads = Deployment.Book.Partitions.Select(status => (status.Partition, status.Head!.Value)).ToList();
-        await life.Clients.SubscribeAsync(); // truncation does not wait for subscriptions
+        await ReleaseSubscriptionsAsync();
         if (life.Current is { IsBusy: true }) // no inspection has seen the events of this step's rush
             life.Expected.History = life.Expected.History.With(await new Inspection(life).ReadKeptAsync());
         var (sink, needsProcess) = (Deployment.Sink, release != life.Expected.Release);
@@ -40,6 +40,7 @@ internal sealed class Cleanup(Life life)
     {
         if (random.Next(5) > 0)
             await _aging.ForExpiryAsync();
+        await ReleaseSubscriptionsAsync();
         var before = await ReadingsAsync();
         await TryAsync(token => Deployment.Book.Expiry!.WorkAsync(rests: false, token).AsTask());
         var (after, now) = (await ReadingsAsync(), Deployment.Calendar.GetUtcNow());
@@ -57,6 +58,18 @@ internal sealed class Cleanup(Life life)
         var before = await Deployment.Site.Ledgers.ListAsync().CountAsync();
         await ((TieredLedgerStore)Deployment.Book.Storage.Value!.Ledgers).OffloadAsync();
         return await Deployment.Site.Ledgers.ListAsync().CountAsync() < before;
+    }
+
+    /// <summary>Deleting waits for subscriptions, so those in use catch up, and the others are retired.</summary>
+    private async Task ReleaseSubscriptionsAsync()
+    {
+        await life.Clients.SubscribeAsync();
+        var consumers = Deployment.Book.Engine.Consumers;
+        foreach (var (name, _) in await consumers.SubscriptionsAsync(CancellationToken.None))
+        {
+            if (name != "statements" && !life.Followers.Has(name))
+                await TryAsync(token => consumers.RetireSubscriptionAsync(name, token));
+        }
     }
 
     private async Task<bool> TruncateAsync(PartitionId partition, JournalOffset before)

@@ -82,7 +82,8 @@ internal sealed class Guest(Life life, int number)
         using var stop = new CancellationTokenSource(TimeSpan.FromMilliseconds(50), life.Deployment.Scheduler.Time);
         try
         {
-            await foreach (var e in Scope.In(life.Deployment.Book).Streams.SubscribeAsync($"visit{_sent}", cancellationToken: stop.Token))
+            var streams = Scope.In(life.Deployment.Book).Streams;
+            await foreach (var e in streams.SubscribeAsync($"visit{_sent}", null, BookPosition.Beginning, stop.Token))
             {
                 if (e.Deserialize() is Placed)
                     e.Park($"No address for {Secret}.");

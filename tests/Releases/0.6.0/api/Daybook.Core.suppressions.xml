@@ -1,6 +1,21 @@
 <?xml version="1.0" encoding="utf-8"?>
 <Suppressions>
   <Suppression>
+    <!-- Queueing a different command under a used id throws CommandIdReused, so none is replaced. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.Outboxes.OutboxDraft.get_IsReplaced</Target>
+  </Suppression>
+  <Suppression>
+    <!-- Queueing a different command under a used id throws CommandIdReused, so none is replaced. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.Outboxes.OutboxDraft.set_IsReplaced(System.Boolean)</Target>
+  </Suppression>
+  <Suppression>
+    <!-- Queueing a different command under a used id throws CommandIdReused, so none is replaced. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.Outboxes.OutboxDraft.WarnReplaced</Target>
+  </Suppression>
+  <Suppression>
     <!-- Type forwarder. The type is in Daybook.Abstractions. -->
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Daybook.Files.IFile</Target>

@@ -4,10 +4,13 @@ using Daybook.Reactions;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Finds a renamed reaction or outlet, which would skip or repeat events. The progress records name every reaction that the book
-/// has had, so a rollback has no new name. It holds a reaction that returns after another has taken its place.</summary>
+/// <summary>Finds a renamed or removed reaction or outlet, which would skip or repeat events. The progress records name every reaction
+/// that the book has had, so a rollback has no new name. It holds a reaction that returns after another has taken its place.
+/// </summary>
 internal sealed class RenamedReactions(NameCheck check)
 {
+    private const string Group = "reactions";
+
     private static readonly EventAudience s_audience = EventAudience.Default with { SkipsHistory = true };
 
     public static string PlainNameOf(string reaction) => new ProjectionId(reaction, 1).PlainName;
@@ -16,13 +19,17 @@ internal sealed class RenamedReactions(NameCheck check)
     {
         string[] own = [FailedTimers.Id.Name, TimerWriter.Identity.Name];
         string[] registered = [.. check.Consumers.Reactions.Keys.Except(own).Order(StringComparer.Ordinal)];
-        if (registered.Length == 0)
+        if (registered.Length == 0 && check.Recorded.NamesIn(Group).Length == 0)
             return;
         foreach (var name in check.Consumers.OfHost.Except(own))
             check.Declare(HostId(name));
         var recorded = (await check.Storage.Progress.ListAsync(cancellationToken).ConfigureAwait(false))
             .Select(each => each.Reaction).ToHashSet();
         string[] added = [.. registered.Except(recorded)];
+        if (!check.Storage.IsNew && !recorded.Except(own).Any())
+            check.Declare(DeclaredNames.IdOf(Group)); // the last release had none, so returning to that is a rollback
+        if (!check.MayBePartial && check.Compare(Group, registered, static _ => false) is { IsRollback: false } change && added is [])
+            await CheckRemovedAsync(change, cancellationToken).ConfigureAwait(false);
         foreach (var old in recorded.Except(own).Except(registered).Order(StringComparer.Ordinal))
         {
             if (added.Length > 0 && (check.Consumers.IsGivenUp(old) || check.WasAdmitted(HostId(old))))
@@ -45,6 +52,22 @@ internal sealed class RenamedReactions(NameCheck check)
 
     /// <summary>Declares that a release has had both reactions, so they are not the same.</summary>
     private static string BothId(string name, string other) => DeclaredNames.IdOf("both", name, other);
+
+    /// <summary>While the last release runs, it still works on its backlog. That of a copy without side effects is the original's.
+    /// </summary>
+    private async ValueTask CheckRemovedAsync(NameChange change, CancellationToken cancellationToken)
+    {
+        if (change.Gone is [] || await check.IsRunningAsync(cancellationToken).ConfigureAwait(false)
+            || await SideEffectRecord.IsOffAsync(check.Storage.Coordinator, cancellationToken).ConfigureAwait(false))
+            return;
+        foreach (var old in change.Gone)
+        {
+            var name = PlainNameOf(old);
+            if (await BacklogAsync(old, cancellationToken).ConfigureAwait(false) is not null)
+                check.Refuse(name, change.Id, $"The reaction or outlet '{name}' is gone, and has unhandled events. Register it until " +
+                    $"it has caught up, or give them up with 'daybook reactions retire {name}'.");
+        }
+    }
 
     private async ValueTask CheckReplacedAsync(string old, string[] added, CancellationToken cancellationToken)
     {
@@ -91,14 +114,11 @@ internal sealed class RenamedReactions(NameCheck check)
     {
         if (await check.IsRunningAsync(cancellationToken).ConfigureAwait(false))
             return "the previous release is still running";
-        var search = new BoundedSearch(check.Storage);
-        return await search.InAllAsync(HasCaughtUpAsync, cancellationToken).ConfigureAwait(false) ? null
-            : $"'{PlainNameOf(reaction)}' has unhandled events";
+        return await UnreadEvents.ExistAsync(check.Storage, ProgressInAsync, s_audience.Gets, cancellationToken).ConfigureAwait(false)
+            ? $"'{PlainNameOf(reaction)}' has unhandled events"
+            : null;
 
-        async ValueTask<bool> HasCaughtUpAsync(StoredJournal journal) =>
-            await ProgressOfAsync(reaction, journal.Partition, cancellationToken).ConfigureAwait(false) is not { IsRetired: false } progress
-            || await search.VisitAsync(journal, progress.Next, null, each => !s_audience.Gets(each), cancellationToken)
-                .ConfigureAwait(false);
+        ValueTask<ProgressState?> ProgressInAsync(PartitionId partition) => ProgressOfAsync(reaction, partition, cancellationToken);
     }
 
     private async ValueTask<ProgressState?> ProgressOfAsync(string reaction, PartitionId partition, CancellationToken cancellationToken)

@@ -28,6 +28,11 @@ internal sealed class TimerCode(CommandBinding command, ConstantArguments code)
     public static TimerCode? Of(CommandBinding command) =>
         command.Method is { } method && ConstantArguments.In([method], UseOf) is { } code ? new(command, code) : null;
 
+    /// <summary>The constant names that the handlers which take an aggregate set.</summary>
+    public static List<string> NamesSetFor(AggregateModel aggregate, BookModel model) =>
+        [.. model.Commands.Where(each => each.Aggregates.Any(taken => taken.Category == aggregate.Category))
+            .SelectMany(each => Of(each)?.Sets ?? [])];
+
     public bool MayUse(string name) => code.MayPass(name);
 
     public bool MaySet(string name) => code.MayPass(name, Setting);

@@ -38,7 +38,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
         _timer = _time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var (sender, ends) = (new TimerSender(_sends, context, Expect), new TimerEnds(_sends, context));
         _due = new DueTimers(_sends, sender, context);
-        // Cancelling a step cancels no command. TimerTrouble logs the failures.
+        // Cancelling a step cancels no command. The status shows failures, and the supervisor logs those that last.
         var options = RunnerJob.OptionsOf("timers", context.Feed.Partition, context.Run.Context.Options) with
         {
             First = NextRun.WhenWoken, CancelsHungSteps = true, LogFailure = static _ => { },

@@ -7,12 +7,6 @@ internal static partial class TimerLog
     [LoggerMessage(1110, LogLevel.Error, "The timer command {Command} ({CommandId}), due at {Due}, failed and goes to 'failed_timers'")]
     public static partial void TimerFailed(this ILogger logger, string command, Guid commandId, DateTimeOffset due, Exception? error);
 
-    [LoggerMessage(1111, LogLevel.Warning, "Timers of partition {Partition} are late: {Reason}")]
-    public static partial void TimersLate(this ILogger logger, PartitionId partition, string reason);
-
-    [LoggerMessage(1112, LogLevel.Information, "Timers of partition {Partition} are no longer late")]
-    public static partial void TimersRecovered(this ILogger logger, PartitionId partition);
-
     [LoggerMessage(1113, LogLevel.Information, "The timer command {Command} ({CommandId}) was decided without effect: {Reason}")]
     public static partial void TimerRejected(this ILogger logger, string command, Guid commandId, string reason);
 

@@ -19,6 +19,9 @@ internal sealed class TimerLookup(IPartitionClient partitions, Func<IProjectionS
 
     private readonly ConcurrentDictionary<(string Command, string Other, bool IsKept), bool> _reported = new();
 
+    /// <summary>Returns the names under which the code sets timers of an aggregate. They stand in for events that are gone.</summary>
+    public required Func<AggregateModel, IEnumerable<string>> NamesInCode { get; init; }
+
     private IReadModel<TimerRow> Table => field ??= sink().ReadModel(new TimerTable());
 
     public async ValueTask<FoundTimer> FindAsync(Target aggregate, string name, CancellationToken cancellationToken)
@@ -36,6 +39,32 @@ internal sealed class TimerLookup(IPartitionClient partitions, Func<IProjectionS
                 $"The command needs the pending timers of '{aggregate.Stream}'. " +
                 $"Nothing was written. Check the projection '{TimerTable.Name}', and try again. {why}", e);
         }
+    }
+
+    public async ValueTask<TimerNames> FindNamesAsync(Target aggregate, TimerNames known, CancellationToken cancellationToken)
+    {
+        var (version, _) = await partitions.ReadStateAsync(aggregate.Stream, aggregate.Model, null, cancellationToken)
+            .ConfigureAwait(false);
+        var isSet = new Dictionary<string, bool>(StringComparer.Ordinal);
+        IEnumerable<string> earlier = known.Names;
+        try
+        {
+            await foreach (var recorded in partitions.ReadEventsAsync(aggregate.Stream, version, ReadDirection.Backwards, cancellationToken)
+                .TakeWhile(each => each.Version.Value > known.Version).ConfigureAwait(false))
+            {
+                var body = recorded.Type is EngineEvents.Scheduled or EngineEvents.Cancelled
+                    ? aggregate.Model.Codec.ReadWithoutUpcasts(recorded.Type, recorded.Data.Span)
+                    : null;
+                if (((body as CommandScheduled)?.Name ?? (body as CancelledCommand)?.Name) is { } name)
+                    isSet.TryAdd(name, body is CommandScheduled);
+            }
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            earlier = earlier.Concat(NamesInCode(aggregate.Model));
+        }
+        var names = isSet.Keys.Union(earlier).Where(name => isSet.GetValueOrDefault(name, true));
+        return new(version.Value, [.. names.Order(StringComparer.Ordinal)]);
     }
 
     public void Report(string command, AggregateModel addressed, AggregateModel other, bool isKept)

@@ -1,13 +1,9 @@
 namespace Daybook.Core.Features;
 
-/// <summary>Logs that the timers of a partition are late: when that begins, once a minute, and when it ends. Safe for many
-/// threads.</summary>
+/// <summary>Measures how long the timers of a partition have been late. Safe for many threads.</summary>
 internal sealed class TimerTrouble(TimerContext context)
 {
-    private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
-
     private readonly Lock _lock = new();
-    private long? _loggedAt;
     private long? _since;
 
     /// <summary>How long timers have been late without a break.</summary>
@@ -33,19 +29,6 @@ internal sealed class TimerTrouble(TimerContext context)
     public void Report(Func<string?> trouble)
     {
         lock (_lock)
-        {
-            var reason = trouble();
-            _since = reason is null ? null : _since ?? context.Time.GetTimestamp();
-            if (reason is null && _loggedAt is not null)
-            {
-                _loggedAt = null;
-                context.Logger.TimersRecovered(context.Feed.Partition);
-            }
-            else if (reason is not null && (_loggedAt is not { } logged || context.Time.GetElapsedTime(logged) >= s_repeat))
-            {
-                _loggedAt = context.Time.GetTimestamp();
-                context.Logger.TimersLate(context.Feed.Partition, reason);
-            }
-        }
+            _since = trouble() is null ? null : _since ?? context.Time.GetTimestamp();
     }
 }

@@ -36,6 +36,10 @@ internal interface ITenantConsumers
     /// <summary>Waits until reactions and outlets have handled a record and all before it, unless side effects are off.</summary>
     ValueTask SettleReactionsAsync(Position last, CancellationToken cancellationToken);
 
+    /// <summary>The same for the subscriptions that get a tenant's events. One that has stopped keeps them, and is not waited for.
+    /// </summary>
+    ValueTask SettleSubscriptionsAsync(Position last, TenantScope scope, CancellationToken cancellationToken);
+
     /// <summary>Whether those that have not handled a record are only busy, and neither hang nor keep failing.</summary>
     bool AreReactionsWorking(Position last);
 

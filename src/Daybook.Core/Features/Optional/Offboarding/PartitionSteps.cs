@@ -52,7 +52,7 @@ internal sealed class PartitionSteps(OffboardingBook book)
             return mark;
         var last = new Position(owner.Id, owner.Feed.Head.Plus(-1));
         if (step == TenantStep.Settle // a mark that differs from the last makes the caller ask again
-            && !await WithinAsync(token => book.Consumers.SettleReactionsAsync(last, token), cancellationToken).ConfigureAwait(false))
+            && !await WithinAsync(SettleAsync, cancellationToken).ConfigureAwait(false))
             return book.Consumers.AreReactionsWorking(last) ? ~book.Pauses.GetTimestamp() : throw Late(owner, "a reaction or outlet");
         if (step == TenantStep.Sweep && book.Closed.IsDeleted(scope.Tenant))
         {
@@ -60,6 +60,12 @@ internal sealed class PartitionSteps(OffboardingBook book)
             await book.Consumers.SweepReadModelsAsync(last, scope, record?.Force == true, cancellationToken).ConfigureAwait(false);
         }
         return mark;
+
+        async ValueTask SettleAsync(CancellationToken token)
+        {
+            await book.Consumers.SettleReactionsAsync(last, token).ConfigureAwait(false);
+            await book.Consumers.SettleSubscriptionsAsync(last, scope, token).ConfigureAwait(false);
+        }
 
         async ValueTask DrainAsync(CancellationToken token)
         {

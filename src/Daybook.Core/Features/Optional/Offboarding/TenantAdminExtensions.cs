@@ -27,8 +27,8 @@ public static class TenantAdminExtensions
 
     /// <summary>Makes a tenant read-only in all processes.</summary>
     /// <remarks>
-    /// Its commands fail with <see cref="ErrorCode.TenantSuspended"/>, and its timers wait. Returns when reactions and outlets have handled
-    /// all its events.
+    /// Its commands fail with <see cref="ErrorCode.TenantSuspended"/>, and its timers wait. Returns when reactions, outlets and running
+    /// subscriptions have handled all its events.
     /// </remarks>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="tenant">The tenant's name.</param>

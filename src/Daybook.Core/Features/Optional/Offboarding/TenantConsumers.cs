@@ -19,6 +19,15 @@ internal sealed class TenantConsumers(BookProjections projections, IReactingBook
             await projections.WaitForAsync(name, last, cancellationToken).ConfigureAwait(false);
     }
 
+    public async ValueTask SettleSubscriptionsAsync(Position last, TenantScope scope, CancellationToken cancellationToken)
+    {
+        foreach (var each in await Registry.SubscriptionsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (each.Filter?.Tenant is null || each.Filter.Tenant == scope.Tenant)
+                await Registry.FollowAsync(each, last.Partition, last.Offset.Plus(1), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     public bool AreReactionsWorking(Position last) => projections.Error is null && !projections.Registry.Status.Any(status =>
         status.Projection.IsReaction && status.Partition == last.Partition && status.Checkpoint <= last.Offset
         && (status.IsOverdue || status.FailedAttempts > 5));

@@ -21,6 +21,21 @@ internal sealed class CloseIdQuery(PartitionId partition, OutboxEntry entry) : F
     public static CloseIdQuery Read(ref RecordDecoder decoder) =>
         new(new PartitionId(decoder.ReadInt32()), OutboxEntry.Parse(decoder.ReadText()));
 
+    /// <inheritdoc cref="RecordRejection"/>
+    public static async ValueTask RejectAsync(
+        BookClient client, WriteRequest request, CommandOptions options, string reason, CancellationToken cancellationToken)
+    {
+        var rejected = new OutboxEntry
+        {
+            Format = OutboxEntry.NewestFormat, Id = request.Id.Value, IsIdGiven = true, Fingerprint = request.Fingerprint,
+            At = client.Time.GetUtcNow(), Type = request.Name, Stream = request.First.Stream.Value, Body = "{}"u8.ToArray(),
+            Tenant = options.Tenant, User = options.User, CorrelationId = options.CorrelationId, CausationId = options.CausationId,
+            Headers = TenantScope.Of(options).Qualify(CommandOptions.None).Headers, Rejection = reason,
+        };
+        await client.Partitions.QueryAsync(new CloseIdQuery(client.Partitions.Map.Of(request.First.Stream), rejected), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
     public override void Write(RecordEncoder encoder)
     {
         encoder.WriteInt32(Partition.Value);

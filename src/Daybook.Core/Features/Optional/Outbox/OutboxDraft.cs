@@ -44,9 +44,6 @@ public sealed class OutboxDraft
     /// <summary>Whether the database transaction that inserts this command into the outbox is known to have rolled back.</summary>
     public bool HasRolledBack { get; set; }
 
-    /// <summary>Whether a different command with the same id replaced this one before it was saved.</summary>
-    public bool IsReplaced { get; set; }
-
     /// <summary>
     /// The id under which this outbox command is recorded: the command's own id or, if it has a tenant, an id derived from both.
     /// </summary>
@@ -85,9 +82,6 @@ public sealed class OutboxDraft
 
     /// <summary>Logs a warning that the command was discarded without being saved to the outbox table.</summary>
     public void WarnUnsaved() => Site.WarnUnsaved(Entry);
-
-    /// <summary>Logs a warning that this unsaved outbox command was replaced by a different command with the same id.</summary>
-    public void WarnReplaced() => Site.WarnReplaced(Entry);
 
     /// <summary>Returns whether another outbox command has the same type and serialized content as this one.</summary>
     public bool HasSameCommand(OutboxDraft other)

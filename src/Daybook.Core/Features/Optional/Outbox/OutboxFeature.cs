@@ -33,6 +33,8 @@ internal sealed class OutboxFeature : BookFeature
     {
         var outboxes = new BookOutboxes(book, parts.Services.Find<Dictionary<string, IOutboxTable>>() ?? []);
         parts.Places.Add(new OutboxRemoval(book, outboxes)); // another process may have an outbox, and letters outlive theirs
+        parts.Services.Add<RecordRejection>((request, options, reason, token) =>
+            CloseIdQuery.RejectAsync(book.Client, request, options, reason, token));
         if (outboxes.Tables.Count == 0)
             return;
         parts.Services.Add(outboxes);

@@ -72,8 +72,6 @@ internal sealed partial class OutboxSite
 
     public void WarnUnsaved(OutboxEntry entry) => LogUnsaved(_jobs.Logger, entry.Type, entry.Id, Name);
 
-    public void WarnReplaced(OutboxEntry entry) => LogReplaced(_jobs.Logger, entry.Type, Name, entry.Id);
-
     /// <summary>Wakes the relay, wherever it runs. If that fails, its next pass finds the row.</summary>
     public void Announce(string key)
     {
@@ -119,7 +117,4 @@ internal sealed partial class OutboxSite
 
     [LoggerMessage(1841, LogLevel.Warning, "The command {Type} with the id {Id} was queued in the outbox {Outbox}, but never saved")]
     private static partial void LogUnsaved(ILogger logger, string type, Guid id, string outbox);
-
-    [LoggerMessage(1843, LogLevel.Warning, "The unsaved command {Type} in the outbox {Outbox} was replaced by another with its id {Id}")]
-    private static partial void LogReplaced(ILogger logger, string type, string outbox, Guid id);
 }

@@ -29,8 +29,6 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
 
     public async ValueTask<Outcome> RunAsync(CancellationToken cancellationToken)
     {
-        if (draft.IsReplaced)
-            return new Outcome.Rejected(draft.Id, "replaced", "A different command was queued with the same id before this one was saved.");
         using var outside = OutsideTransaction();
         var outcome = await FindAsync(awaitsHandler: false, cancellationToken).ConfigureAwait(false);
         return _replies is { } replies
@@ -40,8 +38,6 @@ internal sealed class OutcomeWait(OutboxDraft draft, Func<CancellationToken, Val
 
     public async ValueTask<bool> DismissAsync(CancellationToken cancellationToken)
     {
-        if (draft.IsReplaced)
-            return false;
         using var outside = OutsideTransaction();
         if (HasRejectionHandler()) // it may still leave a letter
             await FindAsync(awaitsHandler: true, cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 
@@ -9,7 +10,6 @@ namespace Daybook;
 public sealed class RetentionPolicies : IPeriodicSettings
 {
     private readonly Dictionary<Type, Retention> _policies = [];
-    private bool _waitsForSubscriptions;
 
     internal RetentionPolicies()
     {
@@ -30,19 +30,9 @@ public sealed class RetentionPolicies : IPeriodicSettings
         return this;
     }
 
-    /// <summary>
-    /// Keeps events past their retention period until every subscriber that saves its progress under a name has read them. By default,
-    /// expired events are deleted even if unread.
-    /// </summary>
-    /// <remarks>
-    /// The log and the health check report such a loss. To stop waiting for a subscription, call
-    /// <see cref="BookAdmin.RetireSubscriptionAsync"/>.
-    /// </remarks>
-    public RetentionPolicies WaitForSubscriptions()
-    {
-        _waitsForSubscriptions = true;
-        return this;
-    }
+    /// <summary>Has no effect, because events are always kept until every named subscription has read them or is retired.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public RetentionPolicies WaitForSubscriptions() => this;
 
     /// <summary>Looks for expired events more often, for simulations, which last seconds.</summary>
     internal TimeSpan Every { get; set; } = TimeSpan.FromMinutes(1);
@@ -59,7 +49,7 @@ public sealed class RetentionPolicies : IPeriodicSettings
         mistakes.ThrowIfAny();
         var limited = _policies.Where(policy => policy.Value != Retention.Forever)
             .ToDictionary(policy => model.Aggregate(policy.Key).Category, policy => policy.Value);
-        return limited.Count > 0 ? new RetentionRules(limited, Every) { WaitsForSubscriptions = _waitsForSubscriptions } : null;
+        return limited.Count > 0 ? new RetentionRules(limited, Every) : null;
     }
 
     private static string? MistakeIn(Type state, Retention keep, BookModel model)

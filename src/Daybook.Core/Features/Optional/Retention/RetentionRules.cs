@@ -14,8 +14,6 @@ internal sealed class RetentionRules(IReadOnlyDictionary<string, Retention> poli
 
     public TimeSpan Every => every;
 
-    public bool WaitsForSubscriptions { get; init; }
-
     /// <summary>How long a ledger is left alone at least after it was examined: an hour, except in simulations.</summary>
     public TimeSpan Pause => 60 * every;
 

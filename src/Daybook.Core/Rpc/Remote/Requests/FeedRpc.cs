@@ -67,7 +67,7 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
         {
             if (bytes >= EnoughBytes && events[i].Position.Offset > events[i - 1].Position.Offset)
                 return TagCopies.Batch(batch.First, events[i].Position.Offset, [.. events.Take(i)])
-                    with { HasCutCommit = batch.HasCutCommit };
+                    with { HasCutCommit = batch.HasCutCommit, ExpiredStreams = batch.ExpiredStreams };
             bytes += events[i].Data.Length;
         }
         return batch;

@@ -6,13 +6,13 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>The copies of tagged events in a feed's response, each with its index among all events. They come last and only if there are
 /// any: earlier releases neither write nor read them. A further byte marks a batch with <see cref="CutCommits"/>.
-/// The sequence numbers of all events follow it, and then their ranks.</summary>
+/// The sequence numbers of all events follow it, then their ranks, and then the streams with expired events.</summary>
 internal static class SentCopies
 {
     public static void Write(RecordEncoder encoder, FeedBatch batch)
     {
         var all = batch.WithCopies ?? batch.Events;
-        var hasRanks = all.Any(static recorded => recorded.Rank.IsStored);
+        var hasRanks = batch.ExpiredStreams is not null || all.Any(static recorded => recorded.Rank.IsStored);
         var hasNumbers = hasRanks || all.Any(static recorded => recorded.Sequence != SequenceNumber.OfTime(recorded.Metadata.Time));
         if (batch is { WithCopies: null, HasCutCommit: false } && !hasNumbers)
             return;
@@ -29,6 +29,8 @@ internal static class SentCopies
             encoder.WriteSequence(recorded.Sequence);
         foreach (var recorded in hasRanks ? all : [])
             encoder.WriteRank(recorded);
+        if (batch.ExpiredStreams is { } expired)
+            encoder.WriteList(expired, static (encoder, stream) => encoder.WriteText(stream.Value));
     }
 
     /// <summary>Adds the copies that follow the events of a batch.</summary>
@@ -50,6 +52,7 @@ internal static class SentCopies
             all[i] = all[i] with { Metadata = all[i].Metadata with { Origin = new() { Sequence = decoder.ReadSequence() } } };
         for (var i = 0; i < all.Count && !decoder.AtEnd; i++)
             all[i] = decoder.ReadRank(all[i]);
-        return TagCopies.Batch(batch.First, batch.Next, all) with { HasCutCommit = hasCutCommit };
+        var expired = decoder.AtEnd ? null : decoder.ReadList(1, static (ref decoder) => decoder.ReadStream());
+        return TagCopies.Batch(batch.First, batch.Next, all) with { HasCutCommit = hasCutCommit, ExpiredStreams = expired };
     }
 }

@@ -1,11 +1,13 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Daybook.Core.Common;
 using Daybook.Core.Rpc;
 
-namespace Daybook.Core.Operations;
+namespace Daybook;
 
 /// <summary>Asks the registry of a silo about the subscriptions, for a client.</summary>
 internal sealed class SubscriptionsQuery(PartitionId partition, long[] heads)
-    : JsonRpc<IReadOnlyList<SubscriptionRow>>(Number, partition, PartsJson.Default.IReadOnlyListSubscriptionRow)
+    : JsonRpc<IReadOnlyList<SubscriptionRow>>(Number, partition, SubscriptionRowJson.Default.IReadOnlyListSubscriptionRow)
 {
     public const RpcKind Number = (RpcKind)119;
 
@@ -28,3 +30,7 @@ internal sealed class SubscriptionsQuery(PartitionId partition, long[] heads)
         LocalPartitionClient owner, CancellationToken cancellationToken) =>
         new(owner.Features.Get<RunningRegistry>().DescribeSubscriptionsAsync([.. heads.Take(owner.Map.Count)], cancellationToken));
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(IReadOnlyList<SubscriptionRow>))]
+internal sealed partial class SubscriptionRowJson : JsonSerializerContext;
