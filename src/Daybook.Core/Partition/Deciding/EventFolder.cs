@@ -72,7 +72,13 @@ internal sealed class EventFolder(bool checks)
             return write;
         var added = Write(target, new StreamState(write.State, write.LastVersion), events);
         Unchanged.Remove(target.Stream);
-        return added with { Events = (object[])[.. write.Events, .. events] };
+        object[] all = [.. write.Events, .. events];
+        for (var i = 0; i < Timers.Count; i++)
+        {
+            if (Timers[i].Stream == target.Stream)
+                Timers[i] = Timers[i] with { Events = all }; // they are sealed in place
+        }
+        return added with { Events = all };
     }
 
     /// <returns>Null if nothing can read it.</returns>
