@@ -59,13 +59,10 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
             : null;
     }
 
-    /// <summary>The gateways that used the former id recorded the tenant of the key, even if it came from the header.</summary>
-    private CommandOptions FormerOptions => ServedBook.OptionsOf(context) is null ? options : options with { Tenant = key.Tenant };
-
     private async ValueTask<CommandId> ChooseAsync<TCommand>(CommandId former, Func<CommandId, TCommand> commandOf)
         where TCommand : notnull =>
         await ServedBook.GatewayAsync(context).ConfigureAwait(false) is { } gateway
-        && await gateway.HasUsedAsync(commandOf(former), former, FormerOptions, context.RequestAborted).ConfigureAwait(false)
+        && await gateway.HasUsedFormerIdAsync(commandOf(former), key.Announce(), options, context.RequestAborted).ConfigureAwait(false)
             ? former
             : key.Id;
 }

@@ -14,8 +14,8 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
     /// <summary>Whether the client gave the id itself, so that it may be another user's.</summary>
     public bool IsGuid { get; private init; }
 
-    /// <summary>The tenant that is part of the id; null if there is none.</summary>
-    public string? Tenant { get; private init; }
+    /// <summary>The tenant that a gateway recorded with the former id; null outside of a gateway.</summary>
+    private string? FormerTenant { get; init; }
 
     /// <summary>The ids under which the command may be recorded.</summary>
     public CommandId[] Ids => Former is { } former ? [Id, former] : [Id];
@@ -35,17 +35,18 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
         if (Guid.TryParse(key, out var id))
             return id != Guid.Empty ? OfGuid(new CommandId(id), request) : throw CommandHeaders.Malformed(Header, "a non-empty GUID", key);
         var sender = SenderOf(request.HttpContext.User);
-        var isScoped = ServedBook.OptionsOf(request.HttpContext) is { SeparatesTenants: true }; // the book separates the ids then
+        var gateway = ServedBook.OptionsOf(request.HttpContext);
+        var isScoped = gateway is { SeparatesTenants: true }; // the book separates the ids then
         return isScoped || string.IsNullOrEmpty(tenant) ? new(CommandId.From(sender, key), null) : new(
             CommandId.From(string.Create(CultureInfo.InvariantCulture, $"tenant/{tenant.Length}/{tenant}/{sender}"), key),
-            CommandId.From(sender, key)) { Tenant = tenant };
+            CommandId.From(sender, key)) { FormerTenant = gateway is null ? null : tenant };
     }
 
     /// <summary>The id. Until the calling async method returns, the book looks up the former id of commands sent with it.</summary>
     public CommandId Announce()
     {
         if (Former is { } former)
-            CommandGateway.SetFormerId(Id, former);
+            CommandGateway.SetFormerId(Id, former, FormerTenant);
         return Id;
     }
 

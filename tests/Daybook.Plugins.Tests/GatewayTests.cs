@@ -43,6 +43,19 @@ public sealed class GatewayTests : IDisposable
     }
 
     [Fact]
+    public async Task Text_key_of_a_tenant_is_apart_from_the_same_key_without_one()
+    {
+        _folder.Write("stock", "1.0", Stock.First);
+        await using var app = await StartAsync();
+        using var client = new ApiClient(new Uri(app.Urls.Single()));
+        await app.Services.GetRequiredService<IPlugins>().LoadAsync("stock");
+
+        Assert.Equal("1", (await client.PostAsync("/daybook/commands/Add", Nail, "key")).Text("version"));
+        Assert.Equal("2", (await client.PostAsync("/daybook/commands/Add", Nail, "key", ("X-Tenant-Id", "north"))).Text("version"));
+        Assert.Equal("2", (await client.PostAsync("/daybook/commands/Add", Nail, "key", ("X-Tenant-Id", "north"))).Text("version"));
+    }
+
+    [Fact]
     public async Task Gateway_that_exposes_other_things_serves_no_plugin()
     {
         _folder.Write("stock", "1.0", Stock.First);

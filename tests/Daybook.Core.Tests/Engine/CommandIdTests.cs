@@ -84,6 +84,17 @@ public sealed class CommandIdTests
     }
 
     [Fact]
+    public void Fingerprint_with_its_user_is_the_same_for_ever()
+    {
+        var id = Books.NewId();
+        IdSenders.Set(id, "alice");
+
+        var options = new CommandOptions { Sender = IdSenders.Of(id, CommandOptions.None) };
+
+        Assert.Equal(Stored.SimpleOfAlice, CommandFingerprint.Under(options, Stored.Simple));
+    }
+
+    [Fact]
     public void Fingerprint_follows_from_what_a_command_holds_and_not_from_how()
     {
         Assert.Equal(FingerprintOf(Rich()), FingerprintOf(Rich()));
@@ -216,6 +227,7 @@ public sealed class CommandIdTests
     private static class Stored
     {
         public const ulong Simple = 16462248491642298807;
+        public const ulong SimpleOfAlice = 16462248658698894117;
         public const ulong Rich = 11429413822745715507;
     }
 

@@ -56,13 +56,13 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
     }
 
     /// <summary>Appends under the id that earlier releases gave the request, if its tenant has used that id.</summary>
-    private async ValueTask<Outcome> AppendAsync(CommandId former, StreamId stream, ExpectedVersion expected,
+    private async ValueTask<Outcome> AppendAsync(FormerId former, StreamId stream, ExpectedVersion expected,
         ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
     {
         FormerIds.Clear();
         var isUsed = await new RecordedOutcomes(models, partitions).HasUsedAsync(stream, events, former, options, cancellationToken)
             .ConfigureAwait(false);
-        return await AppendPlainAsync(stream, expected, events, isUsed ? former : id, options, cancellationToken).ConfigureAwait(false);
+        return await AppendPlainAsync(stream, expected, events, isUsed ? former.Id : id, options, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Appends once what the transform needs is loaded.</summary>

@@ -56,10 +56,10 @@ internal sealed partial class CommandPassage(
     private ValueTask<Outcome> ChooseIdAsync(CommandOptions options) =>
         FormerIds.Of(_id) is { } former ? RunUnderEitherIdAsync(former, options) : PassAsync(0, options);
 
-    private async ValueTask<Outcome> RunUnderEitherIdAsync(CommandId former, CommandOptions options)
+    private async ValueTask<Outcome> RunUnderEitherIdAsync(FormerId former, CommandOptions options)
     {
         if (await pipeline.Recorded.HasUsedAsync(command, former, options, cancellationToken).ConfigureAwait(false))
-            _id = former;
+            _id = former.Id;
         return await PassAsync(0, options).ConfigureAwait(false);
     }
 

@@ -56,13 +56,14 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
         if (Array.Exists(models.Now.Behaviors, behavior => new BehaviorRole(behavior.Type).Authorizes))
             return null;
         var (map, command) = (partitions.Map, ShortName(name));
-        CommandId[] ids = FormerIds.Of(id) is { } former ? [id, former] : [id];
+        (CommandId Id, CommandOptions Options)[] forms =
+            FormerIds.Of(id) is { } former ? [(id, options), (former.Id, former.Recorded(options))] : [(id, options)];
         var found = await Task.WhenAll(
-            from each in ids from partition in Enumerable.Range(0, map.Count) select FindAsync(new PartitionId(partition), each))
+            from form in forms from partition in map.All select FindAsync(partition, form.Id, form.Options))
             .ConfigureAwait(false);
         return found.OfType<Outcome>().ToArray() is [var outcome, ..] ? models.Now.Open(outcome) : null;
 
-        async Task<Outcome?> FindAsync(PartitionId partition, CommandId each)
+        async Task<Outcome?> FindAsync(PartitionId partition, CommandId each, CommandOptions recordedWith)
         {
             try
             {
@@ -71,7 +72,7 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
                 foreach (var fingerprint in FingerprintsOf(command, options.RequestHash))
                 {
                     var probe = new RetryProbe(
-                        map.OwnStreamOf(partition), each, options, fingerprint, command, requiresTenant: true, requiresHeaders: true);
+                        map.OwnStreamOf(partition), each, recordedWith, fingerprint, command, requiresTenant: true, requiresHeaders: true);
                     if (await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } recorded)
                         return recorded;
                 }
@@ -98,25 +99,25 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     }
 
     /// <summary>Whether a command must be sent under the id that earlier releases gave it, since its tenant has used that id.</summary>
-    public async ValueTask<bool> HasUsedAsync(SentCommand command, CommandId former, CommandOptions options,
+    public async ValueTask<bool> HasUsedAsync(SentCommand command, FormerId former, CommandOptions options,
         CancellationToken cancellationToken) =>
-        await RequestOfAsync(command, former, options).ConfigureAwait(false) is { } request
+        await RequestOfAsync(command, former.Id, options).ConfigureAwait(false) is { } request
         && await HasUsedAsync(request.First.Stream, request.Fingerprint, former, options, cancellationToken).ConfigureAwait(false);
 
     /// <summary>The same for an append.</summary>
-    public ValueTask<bool> HasUsedAsync(StreamId stream, ReadOnlyMemory<EventData> events, CommandId former, CommandOptions? options,
+    public ValueTask<bool> HasUsedAsync(StreamId stream, ReadOnlyMemory<EventData> events, FormerId former, CommandOptions? options,
         CancellationToken cancellationToken) =>
         FingerprintOf(stream, events.Span) is { } fingerprint ? HasUsedAsync(stream, fingerprint, former, options, cancellationToken)
             : new(false);
 
     /// <summary>Where no tenant is recorded, only the content shows whose command it was.</summary>
     private async ValueTask<bool> HasUsedAsync(
-        StreamId stream, ulong fingerprint, CommandId former, CommandOptions? options, CancellationToken cancellationToken)
+        StreamId stream, ulong fingerprint, FormerId former, CommandOptions? options, CancellationToken cancellationToken)
     {
-        if (await partitions.OutcomeOfAsync(partitions.Map.Of(stream), former, cancellationToken).ConfigureAwait(false) is null)
+        if (await partitions.OutcomeOfAsync(partitions.Map.Of(stream), former.Id, cancellationToken).ConfigureAwait(false) is null)
             return false;
-        var content = options?.Tenant is null ? fingerprint : 0;
-        var probe = new RetryProbe(stream, former, TenantOf(options), content, "", requiresTenant: true);
+        var recorded = former.Recorded(TenantOf(options));
+        var probe = new RetryProbe(stream, former.Id, recorded, recorded.Tenant is null ? fingerprint : 0, "", requiresTenant: true);
         return await SendAsync(probe, cancellationToken).ConfigureAwait(false) switch
         {
             Outcome.InDoubt doubt => throw new DaybookException(ErrorCode.Unavailable, doubt.Cause),

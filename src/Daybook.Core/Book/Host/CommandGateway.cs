@@ -71,7 +71,10 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
 
     /// <summary>Makes commands that are sent with an id fall back to the id that earlier releases derived from the same idempotency key.
     /// It applies until the calling async method returns.</summary>
-    public static void SetFormerId(CommandId id, CommandId former) => FormerIds.Set(id, former);
+    /// <param name="id">The id.</param>
+    /// <param name="former">The earlier id.</param>
+    /// <param name="tenant">The tenant that was recorded with it; null for that of the command.</param>
+    public static void SetFormerId(CommandId id, CommandId former, string? tenant) => FormerIds.Set(id, new(former, tenant));
 
     /// <summary>Keeps other users from getting the outcome of the command that is sent with an id. It applies until the calling async
     /// method returns.</summary>
@@ -122,10 +125,11 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     }
 
     /// <summary>Whether a command must be sent with its former id, because its tenant has used that id.</summary>
-    public ValueTask<bool> HasUsedAsync<TCommand>(
-        TCommand command, CommandId former, CommandOptions options, CancellationToken cancellationToken)
-        where TCommand : notnull =>
-        TryBind(command) is { } bound ? client.Recorded.HasUsedAsync(bound, former, options, cancellationToken) : new(false);
+    public ValueTask<bool> HasUsedFormerIdAsync<TCommand>(
+        TCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)
+        where TCommand : notnull => FormerIds.Of(id) is { } former && TryBind(command) is { } bound
+        ? client.Recorded.HasUsedAsync(bound, former, options, cancellationToken)
+        : new(false);
 
     /// <summary>Whether the same sender's command has a recorded outcome, so that sending it has no second effect.</summary>
     public async ValueTask<bool> IsRecordedAsync<TCommand>(
