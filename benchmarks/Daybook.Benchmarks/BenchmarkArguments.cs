@@ -43,6 +43,9 @@ internal sealed record BenchmarkArguments
     /// <summary>Into how many placement groups the accounts are divided; 0 for none.</summary>
     public int Groups { get; init; }
 
+    /// <summary>Which commands silos check against all partitions.</summary>
+    public CommandIdScope IdScope { get; init; } = new DaybookOptions().CommandIdScope;
+
     /// <summary>The share of transfers that go to another group; null if the option was not given.</summary>
     public double? Crossing { get; init; }
 

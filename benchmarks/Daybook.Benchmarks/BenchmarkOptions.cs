@@ -36,6 +36,10 @@ internal sealed class BenchmarkOptions
         Positive("--zipf", "Transfers choose accounts by a Zipf distribution with this exponent, such as 0.99.", s_default.Zipf);
     private readonly Option<int> _groups =
         Positive("--groups", "Divide the accounts into placement groups. A transfer stays within one.", s_default.Groups);
+    private readonly Option<CommandIdScope> _idScope = new("--id-scope")
+    {
+        Description = "The CommandIdScope of silos.", DefaultValueFactory = _ => s_default.IdScope,
+    };
     private readonly Option<double?> _crossing = new("--crossing") { HelpName = "SHARE", CustomParser = ParseShare,
         Description = "The share of transfers that go to another group, such as 0.1." };
     private readonly Option<int> _nodes = Positive("--nodes", "How many nodes a simulated cluster has.", s_default.Nodes);
@@ -91,7 +95,7 @@ internal sealed class BenchmarkOptions
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
-            _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing, _byPartition, _rateOnly,
+            _counts, _heapLimit, _budget, _store, _timeOrdered, _history, _delay, _groups, _crossing, _byPartition, _rateOnly, _idScope,
             _siloWarmUp, _warehouses, _queryEvery,
         };
         command.SetAction((words, _) => run(Read(words)));
@@ -139,6 +143,7 @@ internal sealed class BenchmarkOptions
             ? AccountGroups.DefaultAccounts
             : words.GetValue(_accounts),
         Groups = words.GetValue(_groups),
+        IdScope = words.GetValue(_idScope),
         Crossing = words.GetValue(_crossing),
         Fee = words.GetValue(_fee),
         Zipf = words.GetValue(_zipf),

@@ -8,7 +8,10 @@ namespace Daybook.Benchmarks.Tests;
 /// one.</summary>
 public sealed class SimulatedApplicationTests(ITestOutputHelper output)
 {
-    private static readonly BenchmarkArguments s_small = new() { Scenario = "simulated-application", Nodes = 4, Accounts = 200 };
+    private static readonly BenchmarkArguments s_small = new()
+    {
+        Scenario = "simulated-application", Nodes = 4, Accounts = 200, IdScope = CommandIdScope.Automatic,
+    };
 
     /// <summary>
     /// The bounds are a little above the counts. The larger book has no room for one more letter or write for each partition, be it for

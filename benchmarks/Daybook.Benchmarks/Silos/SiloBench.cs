@@ -49,7 +49,7 @@ internal sealed class SiloBench : IAsyncDisposable
     /// <summary>Starts a silo more; it joins by itself.</summary>
     public ServerProcess AddSilo()
     {
-        Silos.Add(SiloProgram.Start(_bookies.ConnectString, _ports.Take(), _ports.Take(), _arguments.Partitions, _arguments.Groups));
+        Silos.Add(SiloProgram.Start(_bookies.ConnectString, _ports.Take(), _ports.Take(), _arguments));
         return Silos[^1];
     }
 

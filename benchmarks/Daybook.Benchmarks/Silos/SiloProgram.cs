@@ -24,10 +24,10 @@ internal static class SiloProgram
     public static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Starts a silo with the settings of the runtime that docs/deploy/orleans.md recommends.</summary>
-    public static ServerProcess Start(string zooKeeper, int port, int gateway, int partitions, int groups) => ServerProcess.Start(
+    public static ServerProcess Start(string zooKeeper, int port, int gateway, BenchmarkArguments arguments) => ServerProcess.Start(
         "env", ["DOTNET_TieredPGO=0", "DOTNET_GCgen0size=4000000", "dotnet", "exec",
-            Path.Combine(AppContext.BaseDirectory, "Daybook.Benchmarks.dll"), Verb, zooKeeper, $"{port}", $"{gateway}", $"{partitions}",
-            $"{groups}"]);
+            Path.Combine(AppContext.BaseDirectory, "Daybook.Benchmarks.dll"), Verb, zooKeeper, $"{port}", $"{gateway}",
+            $"{arguments.Partitions}", $"{arguments.Groups}", $"{arguments.IdScope}"]);
 
     /// <summary>The partitions that a silo owned when it wrote of them last.</summary>
     public static int[] PartitionsOf(ServerProcess silo)
@@ -47,7 +47,8 @@ internal static class SiloProgram
             silo.UseDaybookClustering(zooKeeper).Configure<ClusterOptions>(Name).Configure<EndpointOptions>(options =>
             (options.AdvertisedIPAddress, options.SiloPort, options.GatewayPort) = (IPAddress.Loopback, port, gateway)));
         builder.AddDaybook(book => book.UseBookKeeper(new BookKeeperOptions(zooKeeper), new BookKeeperStoreOptions())
-            .UseAccounts().UseGroups(groups).Configure(options => options.Partitions = partitions).OnSilos());
+            .UseAccounts().UseGroups(groups).Configure(options => options.Partitions = partitions)
+            .Configure(options => options.CommandIdScope = Enum.Parse<CommandIdScope>(args[5])).OnSilos());
         using var host = builder.Build();
         await host.StartAsync();
         _ = PrintPartitionsAsync(host.Services.GetRequiredService<IBookStatus>());

@@ -16,6 +16,7 @@ internal sealed class TimedNode
         var builder = new DaybookBuilder().UseAccounts().UseGroups(cluster.Groups).UseScheduler(Process)
             .UseLedgers(_ => new(new TimedLedgers(cluster.Ledgers, Process, cluster.Counters)))
             .UseCoordinator(_ => new(Coordinator))
+            .Configure(options => options.CommandIdScope = CommandIdScope.Automatic) // it measures transactions, without claims of ids
             .Configure(options => (options.Partitions, options.RequestTimeout) = (cluster.Partitions, cluster.RequestTimeout));
         builder.Setup.JoinCluster(_ => new TimedNetwork(Process, cluster.NodeOf, cluster.Counters), _ => null!); // no tiers, no peers
         builder.Setup.Adjust(seams => seams with

@@ -23,18 +23,22 @@ public sealed partial class DaybookOptions
     /// <summary>Whether a repartitioning accepts a rule with parts that match no stream.</summary>
     internal bool AllowsUnmatchedPlacement { get; set; }
 
+    /// <summary>Whether a repartitioning goes ahead although consumers are behind.</summary>
+    internal bool AllowsRepeatedEvents { get; set; }
+
     /// <summary>
     /// How long command ids are remembered, so that a retry returns the first outcome without running again; zero to 36,500 days. Default 1
-    /// d. A later retry may run as a new command. Commands from reactions and timers are remembered forever.
+    /// d. A later retry may fail if its id is time-ordered, and run as a new command if it is not. Commands from reactions and timers are
+    /// remembered forever.
     /// </summary>
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// Which partitions the book searches to detect that a command id was already used. Default <see cref="CommandIdScope.Automatic"/>: all
-    /// of them, except for some commands when the partitions are spread over several processes. Give all processes that own partitions the
-    /// same value.
+    /// Which partitions the book searches to detect that a command id was already used. Default <see cref="CommandIdScope.Book"/>: all of
+    /// them. The other values are faster on silos and spread replicas, but a retry for another aggregate can take effect again. Give all
+    /// processes that own partitions the same value.
     /// </summary>
-    public CommandIdScope CommandIdScope { get; set; }
+    public CommandIdScope CommandIdScope { get; set; } = CommandIdScope.Book;
 
     /// <summary>
     /// The memory that each process may use for the book's caches, recent command ids, batches and queues, in bytes. It ranges from 16 MiB

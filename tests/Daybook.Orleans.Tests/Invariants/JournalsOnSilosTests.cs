@@ -84,6 +84,7 @@ public sealed class JournalsOnSilosTests(ITestOutputHelper output) : TwoSilos(ou
     {
         base.Configure(book);
         book.Configure(options => (options.RecoveryPointEvery, options.SnapshotEvery, options.LedgerBytes) = (1000, 10, LedgerBytes));
+        book.Configure(options => options.CommandIdScope = CommandIdScope.Automatic); // a claim could wait for the ledger that a test holds
     }
 
     private static string KeyOf(string purse) => $"journals/{MemoryCluster.PartitionOf(purse)}";

@@ -143,6 +143,13 @@ public sealed class TransactionsOnSilosTests(ITestOutputHelper output) : TwoSilo
         Assert.Equal(purses.Length * Coins, total);
     }
 
+    /// <summary>The tests hold single entries of a payment, so its id is not claimed first.</summary>
+    protected override void Configure(DaybookBuilder book)
+    {
+        base.Configure(book);
+        book.Configure(options => options.CommandIdScope = CommandIdScope.Automatic);
+    }
+
     /// <summary>Pays as often from the first silo to the second as back.</summary>
     private Task PayBothWaysAsync(string name, int count) => Task.WhenAll(Enumerable.Range(0, count).Select(async number =>
     {

@@ -29,6 +29,7 @@ internal sealed class TimedSilo
             .Configure(options =>
             {
                 options.Partitions = cluster.Arguments.Partitions;
+                options.CommandIdScope = cluster.Arguments.IdScope;
                 options.MemoryBudget = MemoryBudget;
             });
         builder.Setup.JoinCluster(_ => Network, _ => null!); // no tiers, no peers

@@ -29,6 +29,7 @@ internal sealed class CommandHistory(PartitionContext context)
 
     private readonly Dictionary<Request, CommandLoad> _loads = [];
     private readonly CommandWindow _window = context.State.Commands;
+    private readonly LateRetries _late = new(context);
 
     /// <summary>How many commands the index lacked beyond the capacity when the window shrank. They do not count as lag.</summary>
     private long _excess;
@@ -39,7 +40,7 @@ internal sealed class CommandHistory(PartitionContext context)
     /// <summary>False while too many ids wait for the index.</summary>
     public bool HasRoom => _window.Held < _window.Capacity + _excess + context.Limits.MaxIndexLag;
 
-    /// <summary>Answers a retry, or refuses a command that the gate stops or for which there is no room.</summary>
+    /// <summary>Answers a retry, or refuses a command that the gate stops, that is too late, or for which there is no room.</summary>
     public IdCheck Check(WriteRequest request)
     {
         if (context.Gate.Hides(request.First.Stream.Value))
@@ -61,6 +62,7 @@ internal sealed class CommandHistory(PartitionContext context)
         if (request is RetryProbe)
             return IdCheck.New;
         var refusal = context.Gate.Refuse(request.First.Stream, request.Options)
+            ?? _late.Refuse(request)
             ?? (HasRoom ? null : PartitionErrors.IndexLags(context.Id));
         if (refusal is null)
             return IdCheck.New;

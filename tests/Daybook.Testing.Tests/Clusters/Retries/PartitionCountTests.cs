@@ -9,20 +9,20 @@ public sealed class PartitionCountTests
         int.TryParse(Environment.GetEnvironmentVariable("DAYBOOK_SEEDS"), out var seeds) ? seeds : Tier.Size(4, soak: 200);
 
     [Theory]
-    [InlineData(1, false, CommandIdScope.Automatic), InlineData(8, false, CommandIdScope.Automatic)]
-    [InlineData(8, true, CommandIdScope.Automatic), InlineData(8, true, CommandIdScope.Book)]
-    public void J5_outcomes_and_states_match_the_model_under_faults(int partitions, bool isSpread, CommandIdScope scope) =>
+    [InlineData(1, false, null), InlineData(8, false, null), InlineData(8, true, null), InlineData(8, true, CommandIdScope.Automatic)]
+    public void J5_outcomes_and_states_match_the_model_under_faults(int partitions, bool isSpread, CommandIdScope? scope) =>
         Assert.All(Failures(partitions, isSpread, scope).Take(1), Assert.Fail);
 
     [Theory, InlineData(false), InlineData(true)]
     public void J5_check_finds_ids_that_only_one_partition_remembers(bool isSpread) =>
         Assert.Contains("trade: ", Failures(8, isSpread, CommandIdScope.Partition).First());
 
-    private static IEnumerable<string> Failures(int partitions, bool isSpread, CommandIdScope scope)
+    private static IEnumerable<string> Failures(int partitions, bool isSpread, CommandIdScope? scope)
     {
         var book = new DaybookBuilder().AddHandlers(typeof(Trade))
-            .Configure(options => (options.Partitions, options.CommandIdScope) = (partitions, scope));
-        var (settings, checksAll) = (new ClusterSettings { IsSpread = isSpread, KeepsOptions = true }, scope == CommandIdScope.Book);
+            .Configure(options => options.Partitions = partitions)
+            .Configure(options => options.CommandIdScope = scope ?? options.CommandIdScope);
+        var (settings, checksAll) = (new ClusterSettings { IsSpread = isSpread, KeepsOptions = true }, scope is null);
         return Enumerable.Range(0, s_seeds)
             .Select(seed => Record.Exception(() => SimulatedCluster.Run(
                 seed, book, cluster => new TradeRun(cluster, seed, checksAll || !isSpread).RunAsync(), settings)))
