@@ -5,7 +5,7 @@ using Daybook.Embedded.Sqlite;
 
 namespace Daybook.Embedded;
 
-/// <summary>Turns a copy of a book's data folder into an independent book, for example to use production data in staging.</summary>
+/// <summary>Declares what a copy of a book's data folder is: an independent book, or the original in a new place.</summary>
 public static class FolderCopy
 {
     /// <summary>Turns a copy of a book's folder into an independent book, for example for staging.</summary>
@@ -21,15 +21,24 @@ public static class FolderCopy
     public static Task SeparateAsync(string folder, CancellationToken cancellationToken = default) =>
         SeparateAsync(folder, static _ => Task.CompletedTask, cancellationToken);
 
-    /// <summary>The same, with a look at the copy's records before they change.</summary>
+    /// <summary>Declares that a folder replaces its original, for example after a move to another disk. A book with reactions, outlets,
+    /// timers or an outbox does not start in a new place until you call this or <see cref="SeparateAsync(string, CancellationToken)"/>.
+    /// </summary>
+    /// <remarks>Do not call it at every start: every copy would then repeat the side effects of its original.</remarks>
+    /// <param name="folder">The folder. The original must never run again.</param>
+    /// <param name="cancellationToken">Cancels the operation. It can be repeated.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.AlreadyInUse"/>: the book is running.
+    /// <see cref="ErrorCode.InvalidArgument"/>: the folder has no book.</exception>
+    public static async Task AdoptAsync(string folder, CancellationToken cancellationToken = default)
+    {
+        await using var coordinator = await OpenRecordsAsync(folder, cancellationToken).ConfigureAwait(false);
+        await BookSeparation.AdoptAsync(coordinator, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Separates a copy, with a look at its records before they change.</summary>
     internal static async Task SeparateAsync(string folder, Func<ICoordinator, Task> look, CancellationToken cancellationToken)
     {
-        ArgumentException.ThrowIfNullOrEmpty(folder);
-        var records = Path.Combine(folder, "coordination");
-        if (!File.Exists(Path.Combine(records, DataFolder.FormatFile)))
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Folder '{folder}' holds no book. Specify a copy of the folder that was passed to UseEmbedded.");
-        await using var coordinator = await LocalCoordinator.OpenAsync(records, cancellationToken: cancellationToken).ConfigureAwait(false);
+        await using var coordinator = await OpenRecordsAsync(folder, cancellationToken).ConfigureAwait(false);
         await look(coordinator).ConfigureAwait(false);
         await BookSeparation.RunAsync(coordinator, ChangeIdAsync, cancellationToken).ConfigureAwait(false);
 
@@ -41,5 +50,15 @@ public static class FolderCopy
                 .ConfigureAwait(false);
             await BookRollback.ChangeIdAsync(coordinator, id, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private static Task<LocalCoordinator> OpenRecordsAsync(string folder, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(folder);
+        var records = Path.Combine(folder, "coordination");
+        return File.Exists(Path.Combine(records, DataFolder.FormatFile))
+            ? LocalCoordinator.OpenAsync(records, cancellationToken: cancellationToken)
+            : throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Folder '{folder}' holds no book. Specify a copy of the folder that was passed to UseEmbedded.");
     }
 }

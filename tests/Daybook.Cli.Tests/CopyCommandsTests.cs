@@ -25,7 +25,7 @@ public sealed class CopyCommandsTests : IDisposable
         if (isRestored)
             await SucceedsAsync("is complete", "backup", "--book", _folder["original"], "--to", _folder["backups"]);
         await (isRestored
-            ? SucceedsAsync("Restored a book", "restore", "--from", _folder["backups"], "--book", Book, "--side-effects-off")
+            ? SucceedsAsync("timers are off", "restore", "--from", _folder["backups"], "--book", Book)
             : SucceedsAsync("is now a separate book", "copy", "separate", "--book", Book));
 
         await SucceedsAsync("Run 'daybook side-effects on'", "status", "--book", Book);
@@ -70,18 +70,46 @@ public sealed class CopyCommandsTests : IDisposable
 
         await SucceedsAsync("Nothing would be lost.", "repair", "--book", Book, "--apply");
         await using var book = await new DaybookBuilder().UseEmbedded(Book).OpenAsync();
+        Assert.True(await book.Admin.AreSideEffectsOffAsync());
         Assert.Equal((id, 2), ((await book.Streams.HeadAsync()).Book, await book.Streams.ReadAllAsync().CountAsync()));
     }
 
     [Theory]
     [InlineData("holds no book", "separate", "nowhere")]
-    [InlineData("restore --side-effects-off", "separate", "zookeeper://127.0.0.1:1")]
-    [InlineData("with --under PLACE", "adopt", "nowhere")]
+    [InlineData("daybook restore", "separate", "zookeeper://127.0.0.1:1")]
+    [InlineData("nowhere", "adopt", "nowhere")]
     public async Task Wrong_place_is_refused(string expected, string command, string place)
     {
         var (code, output) = await ToolAsync("copy", command, "--book", place);
         Assert.Equal(2, code);
         Assert.Contains(expected, output, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("adopt", false), InlineData("separate", true)]
+    public async Task Copied_folder_with_timers_starts_after_the_command_that_its_error_names(string command, bool areOff)
+    {
+        await (await OpenAsync(_folder["original"])).DisposeAsync();
+        TemporaryFolder.Copy(_folder["original"], Book);
+        var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(Book));
+        Assert.Contains($"'daybook copy {command} --book \"{Book}\"'", refusal.Message, StringComparison.Ordinal);
+
+        Assert.Equal(0, (await ToolAsync("copy", command, "--book", Book)).Code);
+
+        await using var book = await OpenAsync(Book);
+        Assert.Equal(areOff, await book.Admin.AreSideEffectsOffAsync());
+
+        static ValueTask<Book> OpenAsync(string folder) => new DaybookBuilder().UseEmbedded(folder).AddTimers().OpenAsync();
+    }
+
+    [Fact]
+    public async Task Restore_can_leave_side_effects_on()
+    {
+        await AppendAsync(_folder["original"]);
+        await SucceedsAsync("is complete", "backup", "--book", _folder["original"], "--to", _folder["backups"]);
+
+        await SucceedsAsync("Restored", "restore", "--from", _folder["backups"], "--book", Book, "--side-effects-off", "false");
+
+        await SucceedsAsync("are on.", "side-effects", "status", "--book", Book);
     }
 
     [Fact]

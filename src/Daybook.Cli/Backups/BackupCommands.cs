@@ -67,7 +67,9 @@ internal static class BackupCommands
             "--clone") { Description = "Read the backup's ledgers in place. The clone needs the backup location as its under-store." };
         var off = new Option<bool>("--side-effects-off")
         {
-            Description = "Keep reactions, outlets and timers off until 'daybook side-effects on'. Raises a lower level to 0.6.0.",
+            Description = "Keep reactions, outlets and timers off until 'daybook side-effects on'. Raises a lower level to 0.6.0. " +
+                "Add 'false' only if the original is gone for good.",
+            DefaultValueFactory = _ => true,
         };
         var command = new Command("restore", "Create a new book from a backup.") { from, to, name, at, clone, off };
         var quorums = new QuorumOptions();
@@ -82,15 +84,16 @@ internal static class BackupCommands
             var (place, address) = (Passwords.Hide(words.GetRequiredValue(to)), cluster.Find(words, words.GetRequiredValue(to)));
             if (TimeOption.WarningFor(words.GetValue(at)) is { } warning)
                 await words.InvocationConfiguration.Error.WriteLineAsync(warning).ConfigureAwait(false);
-            var (under, raised) = (UnderPlace.Existing(words.GetRequiredValue(from)), "");
+            var (under, notice) = (UnderPlace.Existing(words.GetRequiredValue(from)), "");
             address = await quorums.ApplyAsync(words, address, stop => ReplicationOfAsync(under, options, stop), token)
                 .ConfigureAwait(false);
             var end = await ProgressBar.RunAsync(words, "entries", () => ToRestoreAsync(under, options.Backup, token), meter =>
                 BackupRestore.IntoAsync(address.Choose(), under, options,
-                    ledgers => new MeteredLedgers(ledgers, meter), token, level => raised = LevelNotice.Of(level)).AsTask())
+                    ledgers => new MeteredLedgers(ledgers, meter), token,
+                    level => notice = $" {SideEffectCommands.AreOff}{LevelNotice.Of(level)}").AsTask())
                 .ConfigureAwait(false);
             await quorums.RecordAsync(words, address, token).ConfigureAwait(false);
-            await words.InvocationConfiguration.Output.WriteLineAsync($"Restored a book into '{place}'. It ends at position {end}.{raised}")
+            await words.InvocationConfiguration.Output.WriteLineAsync($"Restored a book into '{place}'. It ends at position {end}.{notice}")
                 .ConfigureAwait(false);
         });
         return command;

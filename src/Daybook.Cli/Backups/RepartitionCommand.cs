@@ -25,11 +25,15 @@ internal static class RepartitionCommand
             Description = "The partition count of the new book. Default: the current count." };
         var placement = BookLayout.PlacementOption("the current rule");
         var unmatched = BookLayout.UnmatchedOption();
+        var repeats = new Option<bool>("--allow-repeats")
+        {
+            Description = "Go ahead although reactions, outlets or subscriptions are behind. They then get some events again.",
+        };
         var database = new ReadModelOptions(variable);
         var command = new Command("repartition",
             "Replace a book with a copy that has a different partition count or placement rule. If it is interrupted, run it again.")
         {
-            to, partitions, placement, unmatched, database.Connection, database.Schema,
+            to, partitions, placement, unmatched, repeats, database.Connection, database.Schema,
         };
         var quorums = new QuorumOptions();
         quorums.AddTo(command);
@@ -56,10 +60,13 @@ internal static class RepartitionCommand
             {
                 var target = address.Choose().UsePlacement(rule, words.GetValue(unmatched));
                 await RepartitionExtensions.RepartitionAsync(
-                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator, keys, target, count,
-                    () => readModels is null ? Task.FromResult(inFolder) : ReactionsAsync(book, readModels, token),
-                    ProgressBar.IsShown(words) ? null : new Tenths(output), token).ConfigureAwait(false);
+                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator, keys,
+                    words.GetValue(repeats) ? target.AllowRepeatedEvents() : target, count, InSinkAsync,
+                    ProgressBar.IsShown(words) ? null : new Tenths(output), token, inSink: InSinkAsync).ConfigureAwait(false);
                 return meter.Done;
+
+                Task<IReadOnlyList<ReactionProgress>> InSinkAsync() =>
+                    readModels is null ? Task.FromResult(inFolder) : ReactionsAsync(book, readModels, token);
             }).ConfigureAwait(false);
             await quorums.RecordAsync(words, address, token).ConfigureAwait(false);
             var withRule = rule.IsSpread ? "" : $" and UsePlacement(PlacementRule.Parse(\"{rule}\"))";

@@ -30,7 +30,7 @@ internal static class CopyCommands
                 BookAddress.InPostgres copy => PostgresCopy.SeparateAsync(copy.Database.Options, NoteLevelAsync, token),
                 _ => throw new DaybookException(ErrorCode.InvalidArgument,
                     "Only a folder or a PostgreSQL database can be separated in place. For another book, back it up, and run 'daybook " +
-                    "restore --side-effects-off'."),
+                    "restore'."),
             }).ConfigureAwait(false);
             await words.InvocationConfiguration.Output
                 .WriteLineAsync($"The copy is now a separate book with a new id. {SideEffectCommands.AreOff}{raised}")
@@ -46,18 +46,19 @@ internal static class CopyCommands
     {
         var place = new BookPlace { IsWritable = true };
         var command = new Command("adopt",
-            "Let a moved or restored book delete the ledgers that its original offloaded. Use it only if the original is gone for good.");
+            "Declare that a book replaces its original, which is gone for good. It then runs its side effects where it is now. With " +
+            "--under, it may also delete the ledgers that the original offloaded.");
         place.AddTo(command);
         command.SetAction(async (words, token) =>
         {
-            if (place.Under(words) is null)
-                throw new DaybookException(ErrorCode.InvalidArgument, "Specify the book's under-store with --under PLACE.");
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false);
-            var hasAdopted = await ((TieredLedgerStore)book.Ledgers).AdoptAsync(token).ConfigureAwait(false);
-            await words.InvocationConfiguration.Output.WriteLineAsync(hasAdopted
-                ? "The book now owns the ledgers that its original offloaded."
-                : "The book has no offloaded ledgers to adopt.").ConfigureAwait(false);
+            await LocationRecord.AdoptAsync(book.Coordinator, token).ConfigureAwait(false);
+            var ledgers = place.Under(words) is null ? "If it has tiers, run this command again with --under PLACE."
+                : await ((TieredLedgerStore)book.Ledgers).AdoptAsync(token).ConfigureAwait(false)
+                    ? "It now owns the ledgers that its original offloaded."
+                    : "It has no offloaded ledgers to adopt.";
+            await words.InvocationConfiguration.Output.WriteLineAsync($"The book replaces its original. {ledgers}").ConfigureAwait(false);
         });
         return command;
     }

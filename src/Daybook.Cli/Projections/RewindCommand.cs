@@ -15,6 +15,10 @@ internal sealed class RewindCommand(NodePlace node)
     {
         HelpName = "POSITION", Description = "Repeat the event at this position, such as 2@57, and all later ones in every partition.",
     };
+    private readonly Option<bool> _unhandled = new("--include-unhandled")
+    {
+        Description = "Also deliver skipped events, those of dropped dead letters, and those from before the reaction's start.",
+    };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Count the events to repeat, and change nothing." };
     private readonly Confirmation _confirmation = new();
 
@@ -25,7 +29,7 @@ internal sealed class RewindCommand(NodePlace node)
     {
         var command = new Command("rewind", "Move a paused reaction back, so that it gets events again when you resume it.")
         {
-            _name, _since, _position, _dryRun, _confirmation.Option,
+            _name, _since, _position, _unhandled, _dryRun, _confirmation.Option,
         };
         node.AddTo(command);
         command.SetAction(RunAsync);
@@ -37,7 +41,7 @@ internal sealed class RewindCommand(NodePlace node)
         var output = words.InvocationConfiguration.Output;
         var name = BookOperations.NameOfReaction(words.GetRequiredValue(_name));
         var since = words.GetValue(_since)?.ToString("O", CultureInfo.InvariantCulture);
-        var order = new RewindOrder(name, since, words.GetValue(_position));
+        var order = new RewindOrder(name, since, words.GetValue(_position)) { IncludeUnhandled = words.GetValue(_unhandled) };
         if ((order.Since is null) == (order.Position is null))
             throw new DaybookException(
                 ErrorCode.InvalidArgument, $"Specify where '{name}' starts again, with either --since or --position.");

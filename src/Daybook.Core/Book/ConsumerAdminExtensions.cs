@@ -54,8 +54,8 @@ public static class ConsumerAdminExtensions
 
     /// <summary>Finds out how many events a reaction would get again if it were rewound to a time. Changes nothing.</summary>
     /// <remarks>
-    /// Each partition goes back to its first event with that time or a later one, even if the reaction was added after it. A reaction
-    /// with <c>InOrder</c> goes back to the first such command in the book's order.
+    /// Each partition goes back to its first event with that time or a later one. A reaction with <c>InOrder</c> goes back to the first
+    /// such command in the book's order. Skipped events, and those from before the reaction's start, are left out.
     /// </remarks>
     /// <param name="admin">The book's administration.</param>
     /// <param name="name">The name of the reaction, with or without the prefix <c>reaction:</c>.</param>
@@ -63,12 +63,23 @@ public static class ConsumerAdminExtensions
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: there is no such reaction.
     /// <see cref="ErrorCode.InvalidArgument"/>: it publishes to a message broker, or belongs to the engine.</exception>
+    public static ValueTask<RewindPreview> PreviewRewindAsync(
+        this BookAdmin admin, string name, DateTimeOffset from, CancellationToken cancellationToken = default) =>
+        admin.PreviewRewindAsync(name, from, includeUnhandled: false, cancellationToken);
+
+    /// <summary>Previews a rewind to a time that can include events which the reaction has never handled. Changes nothing.</summary>
+    /// <param name="admin">The book's administration.</param>
+    /// <param name="name">The name of the reaction, with or without the prefix <c>reaction:</c>.</param>
+    /// <param name="from">The time of the first event.</param>
+    /// <param name="includeUnhandled">True to include the events from before the reaction's start, those that were skipped, and those
+    /// whose dead letters were dropped.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
     public static async ValueTask<RewindPreview> PreviewRewindAsync(
-        this BookAdmin admin, string name, DateTimeOffset from, CancellationToken cancellationToken = default)
+        this BookAdmin admin, string name, DateTimeOffset from, bool includeUnhandled, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var control = await ControlAsync(admin, cancellationToken).ConfigureAwait(false);
-        return await control.PreviewRewindAsync(name, from, cancellationToken).ConfigureAwait(false);
+        return await control.WithUnhandled(includeUnhandled).PreviewRewindAsync(name, from, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Finds out how many events a reaction would get again if it were rewound to an event. Changes nothing.</summary>
@@ -80,12 +91,23 @@ public static class ConsumerAdminExtensions
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException">As for a time. <see cref="ErrorCode.Truncated"/>: the event was truncated.
     /// <see cref="ErrorCode.InvalidArgument"/>: the book has no such position.</exception>
+    public static ValueTask<RewindPreview> PreviewRewindAsync(
+        this BookAdmin admin, string name, Position from, CancellationToken cancellationToken = default) =>
+        admin.PreviewRewindAsync(name, from, includeUnhandled: false, cancellationToken);
+
+    /// <summary>Previews a rewind to a position that can include events which the reaction has never handled. Changes nothing.</summary>
+    /// <param name="admin">The book's administration.</param>
+    /// <param name="name">The name of the reaction, with or without the prefix <c>reaction:</c>.</param>
+    /// <param name="from">The position of the first event.</param>
+    /// <param name="includeUnhandled">True to include the events from before the reaction's start, those that were skipped, and those
+    /// whose dead letters were dropped.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
     public static async ValueTask<RewindPreview> PreviewRewindAsync(
-        this BookAdmin admin, string name, Position from, CancellationToken cancellationToken = default)
+        this BookAdmin admin, string name, Position from, bool includeUnhandled, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         var control = await ControlAsync(admin, cancellationToken).ConfigureAwait(false);
-        return await control.PreviewRewindAsync(name, from, cancellationToken).ConfigureAwait(false);
+        return await control.WithUnhandled(includeUnhandled).PreviewRewindAsync(name, from, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Moves a paused reaction back, so that it gets the previewed events again when you resume it.</summary>

@@ -27,7 +27,7 @@ internal sealed partial class HostedOperations
     public async Task<(long Events, string Note)> RewindAsync(string user, RewindOrder order, CancellationToken cancellationToken)
     {
         var control = await ControlAsync(order.Reaction, cancellationToken).ConfigureAwait(false);
-        var preview = await order.PreviewAsync(control, cancellationToken).ConfigureAwait(false);
+        var preview = await order.PreviewAsync(control.WithUnhandled(order.IncludeUnhandled), cancellationToken).ConfigureAwait(false);
         if (order.DryRun)
             return (preview.Events, order.Describe(preview));
         BookOperations.RequirePaused(await control.ListAsync(cancellationToken).ConfigureAwait(false), preview.Reaction);

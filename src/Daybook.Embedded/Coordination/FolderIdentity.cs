@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Daybook.Coordination;
 using Daybook.Embedded.Files;
 using Daybook.Embedded.Sqlite;
 using Daybook.Files;
@@ -17,6 +18,17 @@ internal static class FolderIdentity
     public static string Of(DataFolder folder) => OperatingSystem.IsWindows()
         ? OnWindows(folder, WindowsFolders.IdOf(folder.Path), Directory.GetCreationTimeUtc(folder.Path).Ticks)
         : Inodes.Identify(folder.Path);
+
+    /// <summary>A renamed folder keeps its identity. Some file systems of containers give a folder another inode at each mount, so its
+    /// path with its time of creation counts too.</summary>
+    /// <param name="path">The folder of the records, which is in that of the book.</param>
+    /// <param name="identity">The result of <see cref="Of"/>.</param>
+    public static StoragePlace PlaceOf(string path, string identity)
+    {
+        var book = Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(path)) ?? path;
+        return new([identity, $"{path} {identity.Split(' ')[^1]}"], $"\"{book}\"",
+            $"FolderCopy.AdoptAsync(@\"{book}\")", $"FolderCopy.SeparateAsync(@\"{book}\")");
+    }
 
     /// <param name="folder">The folder.</param>
     /// <param name="id">Its volume and file id; null if the file system has none.</param>

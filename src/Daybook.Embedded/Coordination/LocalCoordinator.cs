@@ -16,11 +16,12 @@ namespace Daybook.Embedded.Coordination;
 /// operation.
 /// </remarks>
 public sealed class LocalCoordinator
-    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IPurgingStore, IAsyncDisposable
+    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IPlacedCoordinator, IPurgingStore, IAsyncDisposable
 {
     private readonly CoordinationStore _store;
     private readonly Scheduler _scheduler;
     private readonly string _location;
+    private readonly string _path;
     private readonly ConcurrentDictionary<string, AsyncLock> _turns = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<LocalLease, byte> _held = new();
 
@@ -28,6 +29,7 @@ public sealed class LocalCoordinator
     {
         (_store, _scheduler) = (new CoordinationStore(folder, scheduler), scheduler);
         _location = folder.Files is Daybook.Files.PhysicalFileSystem ? FolderIdentity.Of(folder) : "";
+        _path = folder.Path;
     }
 
     /// <summary>Opens the metadata store in a folder, which is created if missing.</summary>
@@ -108,6 +110,9 @@ public sealed class LocalCoordinator
         [.. (await _store.StateAsync()).Records.Keys];
 
     ValueTask<string> ILocatedCoordinator.LocateAsync(CancellationToken cancellationToken) => new(_location);
+
+    ValueTask<StoragePlace?> IPlacedCoordinator.FindPlaceAsync(CancellationToken cancellationToken) =>
+        new(_location.Length == 0 ? null : FolderIdentity.PlaceOf(_path, _location));
 
     ValueTask IPurgingStore.PurgeAsync(CancellationToken cancellationToken) => _store.PurgeAsync(cancellationToken);
 

@@ -8,7 +8,7 @@ namespace Daybook.Postgres.Coordination;
 /// Stores a book's metadata and leases (ownership locks) in PostgreSQL. It uses no session state, so it works through PgBouncer.
 /// </summary>
 public sealed class PostgresCoordinator
-    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IStoppableStore, IHasJobs, IAsyncDisposable
+    : ICoordinator, IProcessList, IRecordList, ILocatedCoordinator, IPlacedCoordinator, IStoppableStore, IHasJobs, IAsyncDisposable
 {
     private readonly StoreDatabase _database;
     private readonly RecordTable _records;
@@ -95,6 +95,13 @@ public sealed class PostgresCoordinator
         select concat_ws(' ', coalesce(w.system::text, d.datname::text), d.oid, $1::regclass::oid)
         from pg_database d, {_database.Schema}.wal() w where d.datname = current_database()
         """, row => row.GetString(0), cancellationToken, $"{_database.Schema}.records").ConfigureAwait(false))[0];
+
+    /// <summary>It leaves out the cluster, whose id a role may not see. The check of the server stops a book in another cluster.</summary>
+    async ValueTask<StoragePlace?> IPlacedCoordinator.FindPlaceAsync(CancellationToken cancellationToken) => new(
+        await _database.ReadAsync(
+            "select concat_ws(' ', oid, $1::regclass::oid) from pg_database where datname = current_database()",
+            row => row.GetString(0), cancellationToken, $"{_database.Schema}.records").ConfigureAwait(false),
+        "postgres://USER@HOST/DATABASE", "PostgresCopy.AdoptAsync(options)", "PostgresCopy.SeparateAsync(options)");
 
     /// <summary>Releases all leases and closes the connections. Later calls fail with <see cref="ErrorCode.Closed"/>.</summary>
     public async ValueTask DisposeAsync()

@@ -23,7 +23,21 @@ public static class PostgresCopy
     public static Task SeparateAsync(PostgresOptions options, CancellationToken cancellationToken = default) =>
         SeparateAsync(options, static _ => Task.CompletedTask, cancellationToken);
 
-    /// <summary>The same, with a look at the copy's records before they change.</summary>
+    /// <summary>Declares that a copy of a book's database replaces its original. A book with reactions, outlets, timers or an outbox does
+    /// not start in a copy until you call this or <see cref="SeparateAsync(PostgresOptions, CancellationToken)"/>.</summary>
+    /// <remarks>Do not call it at every start: every copy would then repeat the side effects of its original.</remarks>
+    /// <param name="options">The database. The original must never run again.</param>
+    /// <param name="cancellationToken">Cancels the operation. It can be repeated.</param>
+    /// <exception cref="DaybookException">There is no book, or the server cannot be written to.</exception>
+    public static async Task AdoptAsync(PostgresOptions options, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var unguarded = options with { MustExist = true, SkipsServerChecks = true };
+        await using var coordinator = await PostgresCoordinator.OpenAsync(unguarded, cancellationToken).ConfigureAwait(false);
+        await BookSeparation.AdoptAsync(coordinator, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Separates a copy, with a look at its records before they change.</summary>
     internal static async Task SeparateAsync(PostgresOptions options, Func<ICoordinator, Task> look, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);

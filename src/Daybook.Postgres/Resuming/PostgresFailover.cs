@@ -33,8 +33,15 @@ public static class PostgresFailover
     private static Task AcceptAsync(StoreServer server, ServerCheck check, ServerFacts facts, CancellationToken cancellationToken) =>
         new LossAcceptance(server, check, facts).RunAsync(cancellationToken);
 
-    private static Task ConfirmAsync(StoreServer server, ServerCheck check, ServerFacts facts, CancellationToken cancellationToken) =>
-        facts.IsLost ? throw FailoverErrors.Lost(server) : check.AdoptAsync(facts, cancellationToken);
+    /// <summary>The operator has said that copied tables replace the original, so the book does not ask that again.</summary>
+    private static async Task ConfirmAsync(StoreServer server, ServerCheck check, ServerFacts facts, CancellationToken cancellationToken)
+    {
+        if (facts.IsLost)
+            throw FailoverErrors.Lost(server);
+        if (facts.Change is ServerChange.Tables or ServerChange.Cluster)
+            await PostgresCopy.AdoptAsync(server.Options, cancellationToken).ConfigureAwait(false);
+        await check.AdoptAsync(facts, cancellationToken).ConfigureAwait(false);
+    }
 
     private static async Task<bool> ResumeAsync(
         PostgresOptions options, bool onlyIfStopped, Func<StoreServer, ServerCheck, ServerFacts, CancellationToken, Task> resume,

@@ -46,6 +46,7 @@ public static class TieringAdminExtensions
     /// streams, versions, command outcomes and timers; reactions and named subscriptions continue. Read models are rebuilt.
     /// </summary>
     /// <remarks>
+    /// It first waits until reactions, outlets and named subscriptions have caught up, and fails if one does not.
     /// On a cluster, other processes may own partitions. They lose them permanently when the new book begins, and get them back when this
     /// fails. The keys of personal data are copied to a target in PostgreSQL, unless either side has called <c>UseSubjectKeys</c>.
     /// </remarks>
@@ -56,13 +57,22 @@ public static class TieringAdminExtensions
     /// <param name="progress">Receives progress reports several times a second. May be null.</param>
     /// <param name="cancellationToken">Stops it. The book stays where it is.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is a book in the new stores, nothing would
-    /// change, the count is out of range, or the new rule has a category, tenant or separator that no stream has.
+    /// change, the count is out of range, a consumer stays behind, or the new rule has a category, tenant or separator that no stream has.
     /// <see cref="ErrorCode.Truncated"/>: the book was truncated repeatedly before its events were placed. Any other: a store failed, for
     /// example because it is full. After every failure the book is where it was. Call it again: it removes what the attempt has
     /// left.</exception>
     public static ValueTask RepartitionAsync(
         this BookAdmin book, DaybookBuilder target, int partitions, IProgress<RepartitionProgress>? progress = null,
         CancellationToken cancellationToken = default) => Of(book).RepartitionAsync(target, partitions, progress, cancellationToken);
+
+    /// <summary>Lets a repartitioning into this book go ahead although reactions, outlets or named subscriptions are behind. They then get
+    /// some events again.</summary>
+    /// <param name="target">The builder that is passed to <see cref="RepartitionAsync"/>.</param>
+    public static DaybookBuilder AllowRepeatedEvents(this DaybookBuilder target)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        return target.Configure(options => options.AllowsRepeatedEvents = true);
+    }
 
     private static IDaybook Of(BookAdmin book) => book?.Book ?? throw new ArgumentNullException(nameof(book));
 }

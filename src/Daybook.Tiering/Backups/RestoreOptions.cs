@@ -22,9 +22,10 @@ public sealed record RestoreOptions
 
     /// <summary>
     /// Whether the restored book's side effects (reactions, message publishing and timers) stay off until
-    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If true, the restored book needs at least Daybook 0.6.0. Default false.
+    /// <see cref="BookAdmin.TurnOnSideEffectsAsync"/> is called. If true, the restored book needs at least Daybook 0.6.0. Default true. Set
+    /// it to false only if the original is gone for good.
     /// </summary>
-    public bool SideEffectsOff { get; init; }
+    public bool SideEffectsOff { get; init; } = true;
 
     /// <summary>Receives the number of ledger entries that have been read from the backup so far. Default null.</summary>
     public IProgress<long>? Progress { get; init; }

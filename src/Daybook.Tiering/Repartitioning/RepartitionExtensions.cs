@@ -39,10 +39,11 @@ internal static class RepartitionExtensions
     /// <param name="progress">As above.</param>
     /// <param name="cancellationToken">As above.</param>
     /// <param name="running">The book, if this process has it open.</param>
+    /// <param name="inSink">Otherwise returns the sink's checkpoints without stopping anything.</param>
     internal static async ValueTask RepartitionAsync(
         ILedgerStore ledgers, ICoordinator records, ISubjectKeyStore? keys, DaybookBuilder target, int partitions,
         Func<Task<IReadOnlyList<ReactionProgress>>> stop, IProgress<RepartitionProgress>? progress, CancellationToken cancellationToken,
-        HostedStorage? running = null)
+        HostedStorage? running = null, Func<Task<IReadOnlyList<ReactionProgress>>>? inSink = null)
     {
         target.Configure(options => options.Partitions = partitions);
         target.Setup.Options.Validate();
@@ -50,6 +51,7 @@ internal static class RepartitionExtensions
             (copied, total) => progress?.Report(new RepartitionProgress(copied, total)))
         {
             Finish = await KeyTransfer.PrepareAsync(keys, target, cancellationToken).ConfigureAwait(false),
+            InSink = inSink,
         };
         running?.Connect(repartition);
         await repartition.RunAsync(new StoredBook(ledgers, records), target.Setup.OpenStoresAsync, cancellationToken)

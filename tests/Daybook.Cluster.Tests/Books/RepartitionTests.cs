@@ -23,7 +23,8 @@ public sealed class RepartitionTests
         {
             await _load.SendAsync(book, 2000);
             await ReadSomeAsync(book, 1000);
-            await Task.WhenAll(book.RepartitionAsync(Purses(target, "/larger", 16), 16).AsTask(), _load.SendUntilRefusedAsync(book));
+            var next = Purses(target, "/larger", 16).AllowRepeatedEvents();
+            await Task.WhenAll(book.RepartitionAsync(next, 16).AsTask(), _load.SendUntilRefusedAsync(book));
         }
         await ExpectEndedAsync(cluster);
         await using var repartitioned = await Purses(target, "/larger", 16).OpenAsync();

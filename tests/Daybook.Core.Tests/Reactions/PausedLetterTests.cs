@@ -36,8 +36,8 @@ public sealed class PausedLetterTests
         async Task ReplayAsync() => await book.DeadLetters.ReplayAsync("mail", letters[0].Stream, letters[0].Version);
     }
 
-    [Fact]
-    public async Task Rewind_repeats_events_whose_letters_were_replayed_dropped_or_kept()
+    [Theory, InlineData(false, new[] { 1, 1, 3 }), InlineData(true, new[] { 1, 1, 2, 3 })]
+    public async Task Rewind_resolves_a_letter_and_leaves_out_a_dropped_one_unless_asked(bool includeUnhandled, int[] mailed)
     {
         await using var book = await OpenAsync();
         await OrderAsync(book, 1, 2, 3);
@@ -47,12 +47,15 @@ public sealed class PausedLetterTests
         await book.DeadLetters.DropAsync("mail", letters[1].Stream, letters[1].Version);
 
         await book.Admin.PauseConsumerAsync(Name);
-        await book.Admin.RewindReactionAsync(await book.Admin.PreviewRewindAsync(Name, DateTimeOffset.MinValue));
+        var preview = await book.Admin.PreviewRewindAsync(Name, DateTimeOffset.MinValue, includeUnhandled);
+        await book.Admin.RewindReactionAsync(preview);
         await book.Admin.ResumeConsumerAsync(Name);
         await book.WaitUntilSettledAsync();
 
-        Assert.Equal([1, 1, 2, 3], _mailed);
-        Assert.Equal(letters[2].Stream, Assert.Single(await book.DeadLetters.ListAsync()).Stream);
+        Assert.Empty(await book.DeadLetters.ListAsync());
+        Assert.True((await book.DeadLetters.ReplayAsync("mail", letters[2].Stream, letters[2].Version)).Succeeded);
+        Assert.Equal(mailed, _mailed);
+        Assert.Equal(mailed.Length - 1, preview.Events);
     }
 
     [Fact]

@@ -55,6 +55,51 @@ public sealed class RewindTests
         Assert.Null((await book.Book.Storage.Value!.Progress.ReadAsync(Charge, default, default))!.RepeatsUntil);
     });
 
+    [Theory, InlineData(false, false), InlineData(true, false), InlineData(false, true), InlineData(true, true)]
+    public void Rewind_stops_at_the_start_of_the_reaction_unless_asked(bool byPosition, bool asks) => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync(reacts: false);
+        await book.OrderAsync(1);
+        await book.OpenAsync();
+        await book.OrderAsync(2);
+        var admin = book.Book.Admin;
+        await admin.PauseConsumerAsync(Charge);
+
+        var preview = await (byPosition ? admin.PreviewRewindAsync("charge", default(Position), asks)
+            : admin.PreviewRewindAsync("charge", DateTimeOffset.MinValue, asks));
+        await admin.RewindReactionAsync(preview);
+        await admin.ResumeConsumerAsync(Charge);
+        await book.IgnoreAsync();
+
+        int[] charged = asks ? [2, 1, 2] : [2, 2];
+        Assert.Equal(charged, book.Charged);
+        Assert.Equal(charged.Length - 1, preview.Events);
+    });
+
+    [Fact]
+    public void Skipped_event_stays_out_of_a_rewind_after_a_restart() => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync();
+        await book.OrderAsync(1);
+        book.IsServiceDown = true;
+        await book.OrderAsync(2);
+        var skipped = await book.Book.Streams.ReadAllAsync().LastAsync();
+        book.Book.Projections.Skip(Charge, skipped.Recorded.Position);
+        await book.WaitAsync(10);
+        book.IsServiceDown = false;
+        await book.OrderAsync(3);
+        await book.OpenAsync();
+
+        await book.Book.Admin.PauseConsumerAsync(Charge);
+        await book.Book.Admin.RewindReactionAsync(await book.Book.Admin.PreviewRewindAsync("charge", DateTimeOffset.MinValue));
+        await book.Book.Admin.ResumeConsumerAsync(Charge);
+        await book.IgnoreAsync();
+
+        Assert.Equal([1, 3, 1, 3], book.Charged);
+        Assert.Equal($$"""{"format":1,"ids":["{{SkippedEvents.IdOf("charge", skipped.Recorded):N}}"]}""",
+            Encoding.UTF8.GetString((await book.Records.ReadAsync("features/skipped.charge"))!.Value.Span));
+    });
+
     [Fact]
     public void Retention_keeps_the_events_to_repeat() => ProgressBook.Run(async book =>
     {

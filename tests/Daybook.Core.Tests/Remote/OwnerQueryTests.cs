@@ -30,7 +30,7 @@ public sealed class OwnerQueryTests
         Assert.Equal("4C01", BytesOf(new ListPausesQuery(s_second)));
         Assert.Equal("4D0101720105", BytesOf(new PreviewRewindQuery(s_second, "r", new(Offset: new JournalOffset(5)))));
         Assert.Equal($"4E01017205070106{new string('0', 32)}01",
-            BytesOf(new RewindQuery(s_second, "r", new(5), new(7), [new(6, default)], onlyChecks: true)));
+            BytesOf(new RewindQuery(s_second, "r", new(5), new(7), [new(6, default)], RewindStep.Check)));
         Assert.Equal("57010101020301050000000000000000",
             BytesOf(new DecisionsQuery(s_second, [new(s_second, new(2), 3)], new(1, 5), isCopied: false)));
         Assert.Equal("4F010170016B", BytesOf(new ShowDocumentQuery(s_second, "p", "k")));

@@ -49,7 +49,7 @@ internal static class AdminCases
             IsOnCopy = true, Prepare = async book => await book.Admin.RetireReactionAsync("removed"),
         },
         OnCopy("PromoteAsync", async book => await book.Admin.PromoteAsync(Target(book, "promoted"))),
-        OnCopy("RepartitionAsync", async book => await book.Admin.RepartitionAsync(Target(book, "split"), 3)),
+        OnCopy("RepartitionAsync", async book => await book.Admin.RepartitionAsync(Target(book, "split").AllowRepeatedEvents(), 3)),
     ];
 
     /// <summary>The public methods of <see cref="BookAdmin"/>, and its extensions in the packages that the tool uses.</summary>

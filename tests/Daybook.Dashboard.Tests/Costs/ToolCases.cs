@@ -48,7 +48,7 @@ internal static class ToolCases
             Running("redact firm/acme 1 --field method --reason test --yes"), Running("tenants delete north --yes --force"),
             Running("aggregates delete firm/acme --yes --force"),
             Closed("import jsonl --from {north}"), Closed("copy adopt --under {backups}"),
-            Closed("repartition --to {larger} --partitions 3"), Closed("delete --id {id} --yes")),
+            Closed("repartition --to {larger} --partitions 3 --allow-repeats"), Closed("delete --id {id} --yes")),
     ];
 
     public static IEnumerable<string> Commands() => NamesBelow(DaybookTool.Create(_ => null, null));

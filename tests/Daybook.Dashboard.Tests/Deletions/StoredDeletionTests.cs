@@ -38,7 +38,7 @@ public sealed class StoredDeletionTests : IDisposable
         Assert.DoesNotContain("data/read-models", Search(Card));
         Assert.Empty((await book.Admin.DeleteAggregatesAsync([copy.Stream])).Copies);
         await book.Admin.BackUpAsync(Under.Folder(_folder["backups"]));
-        await At("restored").RestoreAsync(Under.Folder(_folder["backups"]));
+        await At("restored").RestoreAsync(Under.Folder(_folder["backups"]), new() { SideEffectsOff = false });
         await ExpectDeletedAsync("restored");
         Assert.Empty(Search(Card));
         Assert.Contains("backups", Search(OtherCard));
@@ -59,7 +59,7 @@ public sealed class StoredDeletionTests : IDisposable
             if (operation == "promote")
                 await book.Admin.PromoteAsync(At(folder));
             if (operation == "repartition")
-                await book.Admin.RepartitionAsync(At(folder, partitions: 3), 3);
+                await book.Admin.RepartitionAsync(At(folder, partitions: 3).AllowRepeatedEvents(), 3);
             foreach (var status in operation == "truncate" ? book.Partitions : [])
                 await book.Admin.TruncateAsync(status.Partition, status.Head!.Value);
         }

@@ -49,6 +49,8 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
         var here = new List<string>();
         for (var i = 0; i < words.Length; i++)
             here.Add(await FindAsync(words, i));
+        if (words[0] == "repartition") // the shop was closed without waiting for its reaction
+            here.Add("--allow-repeats");
         if (words is ["projections", "status", ..] or ["reactions", "list", ..]) // an earlier line may have parked the projection
             await Wait.UntilAsync(async () => await RunAsync(here, database, TextWriter.Null, default) != 1, "nothing is stuck");
         var (follows, expected) = (words.Contains("--follow"), words is ["aggregates", "diff", ..] ? 1 : 0);

@@ -40,7 +40,7 @@ public sealed class StoredRedactionTests : IDisposable
         Assert.Equal(["backups"], Search());
         var later = await book.Admin.BackUpAsync(Under.Folder(_folder["backups"]));
         var restoring = Register().UseEmbedded(_folder["restored"]);
-        await restoring.RestoreAsync(Under.Folder(_folder["backups"]), new RestoreOptions { Backup = later.Name });
+        await restoring.RestoreAsync(Under.Folder(_folder["backups"]), new() { Backup = later.Name, SideEffectsOff = false });
         await using var restored = await restoring.OpenAsync();
         Assert.Equal("[redacted]", (await restored.ReadAsync<Payer>("ann")).State!.Card);
         Assert.Equal(["backups"], Search());

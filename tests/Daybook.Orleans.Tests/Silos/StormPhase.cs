@@ -24,7 +24,7 @@ internal sealed record StormPhase(PlacementRule Rule, int Seed, int Faults, int 
     public async Task RepartitionAsync(DaybookBuilder from, DaybookBuilder to)
     {
         await using var book = await from.OpenAsync();
-        await book.RepartitionAsync(to.UsePlacement(Rule, allowUnmatched: true), PurseBook.Partitions);
+        await book.RepartitionAsync(to.UsePlacement(Rule, allowUnmatched: true).AllowRepeatedEvents(), PurseBook.Partitions);
     }
 
     /// <summary>Lets faults happen while clients work, until they have made this half's transactions.</summary>

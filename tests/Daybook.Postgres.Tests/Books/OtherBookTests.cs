@@ -203,7 +203,8 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
                 await source.Admin.RepartitionAsync(new DaybookBuilder().UseEmbedded(_folder[kind]), partitions: 2);
         }
         if (kind == "restored")
-            await new DaybookBuilder().UseEmbedded(_folder[kind]).RestoreAsync(Under.Folder(_folder["backups"]));
+            await new DaybookBuilder().UseEmbedded(_folder[kind])
+                .RestoreAsync(Under.Folder(_folder["backups"]), new() { SideEffectsOff = false });
     }
 
     /// <summary>An earlier release leaves journals without this record.</summary>

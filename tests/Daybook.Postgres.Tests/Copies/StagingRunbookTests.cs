@@ -48,6 +48,23 @@ public sealed class StagingRunbookTests(SharedPostgres postgres)
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task Copy_of_a_closed_database_starts_once_it_is_adopted()
+    {
+        var original = await postgres.DatabaseAsync() + ";Pooling=false";
+        await (await OpenAsync(original, new Mailbox())).DisposeAsync();
+        var name = new NpgsqlConnectionStringBuilder(original).Database;
+        var server = await postgres.StartedAsync();
+        await server.QueryAsync($"create database {name}_moved template {name}");
+        var copy = server.ConnectionStringTo($"{name}_moved");
+
+        await FailsAsync(ErrorCode.InvalidArgument, "daybook copy adopt", () => OpenAsync(copy, new Mailbox()).AsTask());
+        await PostgresCopy.AdoptAsync(OptionsFor(copy));
+
+        await using var book = await OpenAsync(copy, new Mailbox());
+        await book.Projections.WaitForAsync("reaction:mail", await PourAsync(book, 1, level: 1));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Running_book_is_refused_and_continues()
     {
         var database = await postgres.DatabaseAsync();

@@ -52,7 +52,7 @@ public sealed class RestoreTests
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
-    public async Task Dump_of_a_closed_book_opens()
+    public async Task Dump_of_a_closed_book_opens_once_it_is_adopted()
     {
         await using var scene = await Scene.StartAsync();
         await using (var owner = await scene.StartAsync(scene.Primary))
@@ -61,6 +61,7 @@ public sealed class RestoreTests
 
         await RestoreAsync(scene, dump, "renamed");
 
+        await PostgresCopy.AdoptAsync(Scene.OptionsOf(scene.Primary));
         await (await scene.StartAsync(scene.Primary)).ServesAsync("second", 2);
     }
 

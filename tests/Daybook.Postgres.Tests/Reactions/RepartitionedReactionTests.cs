@@ -35,7 +35,7 @@ public sealed class RepartitionedReactionTests(SharedPostgres postgres) : IDispo
         using var output = new StringWriter();
         Assert.True(await DaybookTool.RunAsync(
             ["repartition", "--book", _folder["old"], "--to", _folder["new"], "--partitions", "3", "--postgres", database,
-                "--schema", "old"],
+                "--schema", "old", "--allow-repeats", $"{left > 0}"],
             _ => null, output, output) == 0, output.ToString());
 
         await using var larger = await Open("new", 3, database).AddReaction<Boxes.Mail>().OpenAsync();

@@ -137,7 +137,8 @@ public sealed class MigrationTests
         using var fixture = new Fixture(release, "accounts");
         using var untouched = new Fixture(release, "accounts");
 
-        await InProcessTool.RunAsync(["repartition", "--book", fixture.Sample.BookFolder, "--to", fixture["copy"], "--partitions", "3"]);
+        await InProcessTool.RunAsync(
+            ["repartition", "--book", fixture.Sample.BookFolder, "--to", fixture["copy"], "--partitions", "3", "--allow-repeats"]);
 
         var status = JsonElement.Parse(await StatusAsync(fixture["copy"], "--json"));
         Assert.Equal("0.6.0", status.GetProperty("level").GetString());

@@ -74,7 +74,7 @@ public sealed class StoredBackupTests
         var records = new MemoryCoordinator();
         File.Delete(Path.Combine(sample.BookFolder, "read-models.db"));
 
-        await InMemory(new DaybookBuilder()).RestoreAsync(sample.Backups);
+        await InMemory(new DaybookBuilder()).RestoreAsync(sample.Backups, new() { SideEffectsOff = false });
 
         await using var book = await sample.OpenAsync(with: InMemory);
         SampleAssert.Same(sample.Recorded, await sample.DescribeAsync(book));
@@ -85,6 +85,7 @@ public sealed class StoredBackupTests
     private static async Task RestoreAsync(Sample sample, IUnderStore backups, RestoreOptions? options = null)
     {
         Directory.Delete(sample.BookFolder, recursive: true);
-        await new DaybookBuilder().UseEmbedded(sample.BookFolder, Sample.SmallStore).RestoreAsync(backups, options);
+        await new DaybookBuilder().UseEmbedded(sample.BookFolder, Sample.SmallStore)
+            .RestoreAsync(backups, (options ?? new()) with { SideEffectsOff = false });
     }
 }

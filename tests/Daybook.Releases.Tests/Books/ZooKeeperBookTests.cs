@@ -25,7 +25,7 @@ public sealed class ZooKeeperBookTests
         var options = new ZooKeeperOptions(server.ConnectString);
         var ledgers = new MemoryLedgerStore(ordersAcrossLedgers: false);
         File.Delete(Path.Combine(sample.BookFolder, "read-models.db"));
-        await Stores(new DaybookBuilder()).RestoreAsync(sample.Backups);
+        await Stores(new DaybookBuilder()).RestoreAsync(sample.Backups, new() { SideEffectsOff = false });
 
         await using (var earlier = new SessionKeeper(options))
         {

@@ -57,7 +57,8 @@ public sealed class BackupCommandTests
     private static async Task AssertRestoresAsync(Fixture fixture, string place, params string[] more)
     {
         Directory.Delete(fixture.Sample.BookFolder, recursive: true);
-        await InProcessTool.RunAsync(["restore", "--from", place, "--book", fixture.Sample.BookFolder, .. more]);
+        await InProcessTool.RunAsync(
+            ["restore", "--from", place, "--book", fixture.Sample.BookFolder, "--side-effects-off", "false", .. more]);
         await SampleAssert.IsWholeAsync(fixture.Sample);
     }
 }

@@ -26,9 +26,11 @@ public sealed class ReactionProgressTests
     {
         using var fixture = new Fixture(release, name);
         var sample = (AccountsSample)fixture.Sample;
-        await InProcessTool.RunAsync(["repartition", "--book", sample.BookFolder, "--to", fixture["larger"], "--partitions", "5"]);
+        await InProcessTool.RunAsync(
+            ["repartition", "--book", sample.BookFolder, "--to", fixture["larger"], "--partitions", "5", "--allow-repeats"]);
         Directory.Delete(sample.BookFolder, recursive: true);
-        await InProcessTool.RunAsync(["repartition", "--book", fixture["larger"], "--to", sample.BookFolder, "--partitions", "4"]);
+        await InProcessTool.RunAsync(
+            ["repartition", "--book", fixture["larger"], "--to", sample.BookFolder, "--partitions", "4", "--allow-repeats"]);
 
         var wanted = sample.Mails.Sent.Count + 2;
         sample.Mails.IsFixed = true;
@@ -69,7 +71,8 @@ public sealed class ReactionProgressTests
     {
         var output = await InProcessTool.RunAsync(["backup", "--book", fixture.Sample.BookFolder, "--to", fixture["copies"]]);
         Directory.Delete(fixture.Sample.BookFolder, recursive: true);
-        await InProcessTool.RunAsync(["restore", "--from", fixture["copies"], "--book", fixture.Sample.BookFolder]);
+        await InProcessTool.RunAsync(
+            ["restore", "--from", fixture["copies"], "--book", fixture.Sample.BookFolder, "--side-effects-off", "false"]);
         return output;
     }
 }

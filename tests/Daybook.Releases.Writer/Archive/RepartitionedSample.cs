@@ -20,6 +20,9 @@ internal sealed class RepartitionedSample(string folder) : AccountsSample(folder
         await using (var book = await OpenAsync())
         {
             var target = new DaybookBuilder().UseEmbedded(PathOf("moved"), SmallStore).Configure(o => o.MaxRecordBytes = 16 * 1024);
+#if !BEFORE_0_7_0
+            Tiering.TieringAdminExtensions.AllowRepeatedEvents(target); // its reaction is parked
+#endif
             await book.RepartitionAsync(target, partitions: 3);
         }
         Directory.Delete(BookFolder, recursive: true);

@@ -25,14 +25,14 @@ public sealed class CarriedLetterTests : IDisposable
             await book.BackUpAsync(_books.Under);
             await book.PromoteAsync(_books.Book("promoted"));
         }
-        await _books.Book("restored").RestoreAsync(_books.Under);
-        await _books.Book("clone").RestoreAsync(_books.Under, new RestoreOptions { SharesLedgers = true });
+        await _books.Book("restored").RestoreAsync(_books.Under, new() { SideEffectsOff = false });
+        await _books.Book("clone").RestoreAsync(_books.Under, new() { SharesLedgers = true, SideEffectsOff = false });
         await using (var restored = await OpenAsync(_books.Book("restored")))
             await restored.RepartitionAsync(Narrower("narrower"), 3);
         var later = Under.Folder(_books.Folder["later"]);
         await using (var narrower = await OpenAsync(Narrower("narrower")))
             await narrower.BackUpAsync(later);
-        await Narrower("again").RestoreAsync(later);
+        await Narrower("again").RestoreAsync(later, new() { SideEffectsOff = false });
 
         await ExpectAsync(_books.Book("promoted"));
         await ExpectAsync(_books.Book("clone").WithTiers(t => t.Offload(_books.Under)));
@@ -58,8 +58,8 @@ public sealed class CarriedLetterTests : IDisposable
             await FillAsync(book, "cut off");
             await book.BackUpAsync(_books.Under);
         }
-        await _books.Book("time").RestoreAsync(_books.Under, new RestoreOptions { Time = cut.Time });
-        await _books.Book("position").RestoreAsync(_books.Under, new RestoreOptions { Position = cut.Position });
+        await _books.Book("time").RestoreAsync(_books.Under, new() { Time = cut.Time, SideEffectsOff = false });
+        await _books.Book("position").RestoreAsync(_books.Under, new() { Position = cut.Position, SideEffectsOff = false });
 
         foreach (var name in new[] { "time", "position" })
         {

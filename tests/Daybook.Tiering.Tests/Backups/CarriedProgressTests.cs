@@ -32,12 +32,12 @@ public sealed class CarriedProgressTests : IDisposable
             if (how == "promote")
                 await book.PromoteAsync(_books.Book("copy"));
             else if (how == "repartition")
-                await book.RepartitionAsync(_books.Book("copy"), 3);
+                await book.RepartitionAsync(_books.Book("copy").AllowRepeatedEvents(), 3);
             else
                 await book.BackUpAsync(_books.Under);
         }
         if (how is "restore" or "clone")
-            await _books.Book("copy").RestoreAsync(_books.Under, new RestoreOptions { SharesLedgers = how == "clone" });
+            await _books.Book("copy").RestoreAsync(_books.Under, new() { SharesLedgers = how == "clone", SideEffectsOff = false });
         _service.IsDown = false;
 
         var builder = _books.Book("copy").Configure(o => o.Partitions = how == "repartition" ? 3 : 4);
@@ -64,12 +64,12 @@ public sealed class CarriedProgressTests : IDisposable
             if (how == "promote")
                 await book.PromoteAsync(_books.Book("copy"));
             else if (how == "repartition")
-                await book.RepartitionAsync(_books.Book("copy"), 3);
+                await book.RepartitionAsync(_books.Book("copy").AllowRepeatedEvents(), 3);
             else
                 await book.BackUpAsync(_books.Under);
         }
         if (how == "restore")
-            await _books.Book("copy").RestoreAsync(_books.Under);
+            await _books.Book("copy").RestoreAsync(_books.Under, new() { SideEffectsOff = false });
         _service.Calls.Clear();
 
         await using var copy = await OpenAsync(_books.Book("copy").Configure(o => o.Partitions = how == "repartition" ? 3 : 4));
@@ -106,7 +106,7 @@ public sealed class CarriedProgressTests : IDisposable
         }
         _service.Calls.Clear();
 
-        await _books.Book("copy").RestoreAsync(_books.Under, earlier);
+        await _books.Book("copy").RestoreAsync(_books.Under, earlier with { SideEffectsOff = false });
         await using var copy = await OpenAsync(_books.Book("copy"));
         await HandledAsync(copy, await FillAsync(copy, 100));
         Assert.Equal(111, (await copy.ReadAsync<Jar>("to")).State!.Amount);
@@ -134,7 +134,7 @@ public sealed class CarriedProgressTests : IDisposable
                 await book.BackUpAsync(_books.Under);
         }
         if (!promotes)
-            await _books.Book("copy").RestoreAsync(_books.Under);
+            await _books.Book("copy").RestoreAsync(_books.Under, new() { SideEffectsOff = false });
         await using var copy = await _books.Book("copy").Configure(o => o.Partitions = 3).OpenAsync();
         Assert.Equal(10, ((Filled)(await copy.Streams.ReadAllAsync(former).SingleAsync()).Deserialize()).By);
     }
@@ -146,7 +146,7 @@ public sealed class CarriedProgressTests : IDisposable
     {
         await using (var book = await OpenAsync(_books.Book().UseProjectionSink(_ => new(new SharedSink(isUp)))))
             await book.BackUpAsync(_books.Under);
-        await _books.Book("copy").RestoreAsync(_books.Under);
+        await _books.Book("copy").RestoreAsync(_books.Under, new() { SideEffectsOff = false });
         await using var copy = await _books.Book("copy").OpenAsync();
         Assert.Equal(isUp, await copy.Storage.Value!.Progress.ReadAsync("reaction:elsewhere", default, default) is not null);
     }

@@ -153,7 +153,7 @@ public sealed class UnorderedTimeTests : IDisposable
 
     private async Task<Book> RestoreAsync(RestoreOptions options, bool reacts = true)
     {
-        await _books.Book("copy").RestoreAsync(_books.Under, options);
+        await _books.Book("copy").RestoreAsync(_books.Under, options with { SideEffectsOff = false });
         return await OpenAsync("copy", 50, reacts);
     }
 

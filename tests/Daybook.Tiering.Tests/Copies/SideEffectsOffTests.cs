@@ -41,7 +41,7 @@ public sealed class SideEffectsOffTests : IAsyncLifetime
         if (how == "separate")
             await SeparateAsync();
         else
-            await Staging().RestoreAsync(_books.Backups, new() { SideEffectsOff = true, SharesLedgers = how == "clone" });
+            await Staging().RestoreAsync(_books.Backups, new() { SharesLedgers = how == "clone" });
         await using (var first = await OpenAsync(Staging()))
         {
             await CopiedBooks.FillAsync(first, 1, by: 10);
@@ -99,6 +99,55 @@ public sealed class SideEffectsOffTests : IAsyncLifetime
         Assert.Contains(Remedy, (string)Assert.Single(degraded.Data).Value, StringComparison.Ordinal);
         await Wait.UntilAsync(() => _books.Log.Lines.Any(line => line.Contains(Remedy, StringComparison.Ordinal)), "it is logged");
         await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Restored_book_without_side_effects_has_nothing_to_report()
+    {
+        await Staging().RestoreAsync(_books.Backups);
+
+        await using var book = await Staging().OpenAsync(logging: _books.Log);
+        await book.IdleAsync();
+
+        Assert.True(await book.Admin.AreSideEffectsOffAsync());
+        Assert.DoesNotContain(_books.Log.Lines, line => line.Contains(Remedy, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Copied_folder_does_nothing_until_it_is_declared_and_its_original_is_not_asked()
+    {
+        _books.Copy("production", "staging");
+        await (await Staging().OpenAsync()).DisposeAsync(); // a program without side effects neither asks nor answers
+
+        var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(Staging()));
+
+        Assert.Contains($"FolderCopy.AdoptAsync(@\"{_books.Folder["staging"]}\")", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(_outside.Effects);
+        await (await OpenAsync(_books.Plain("production"))).DisposeAsync();
+    }
+
+    [Theory, InlineData("adopt"), InlineData("rename"), InlineData("promote"), InlineData("repartition")]
+    public async Task Book_that_has_moved_runs_its_side_effects(string how)
+    {
+        var next = _books.Plain("next").Configure(o => o.Partitions = how == "repartition" ? 2 : 1);
+        if (how == "adopt")
+        {
+            _books.Copy("production", "next");
+            await FolderCopy.AdoptAsync(_books.Folder["next"]);
+        }
+        else if (how == "rename")
+        {
+            Directory.Move(_books.Folder["production"], _books.Folder["next"]);
+        }
+        else
+        {
+            await using var old = await _books.Plain("production").OpenAsync();
+            await (how == "promote" ? old.PromoteAsync(_books.Plain("next")) : old.RepartitionAsync(_books.Plain("next"), 2));
+        }
+
+        await using var book = await OpenAsync(next);
+
+        await Wait.UntilAsync(() => _outside.Effects.Contains("mail 100"), "the timer has fired");
     }
 
     [Fact]

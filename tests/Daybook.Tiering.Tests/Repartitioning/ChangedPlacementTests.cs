@@ -79,7 +79,7 @@ public sealed class ChangedPlacementTests : IDisposable
                 await stop.CancelAsync();
                 await Assert.ThrowsAnyAsync<OperationCanceledException>(() => acknowledging);
             }
-            await book.RepartitionAsync(New(), newCount);
+            await book.RepartitionAsync(New().AllowRepeatedEvents(), newCount);
         }
         await using var moved = await New().OpenAsync();
         await FillAsync(moved, "0");

@@ -46,7 +46,7 @@ public sealed class FormerPositionTests : IDisposable
                 if (delivered.Recorded is { Stream.Value: "jar/0", Version.Value: 1 })
                     delivered.Park("strange");
             }
-            await book.RepartitionAsync(_books.Book("new"), 2);
+            await book.RepartitionAsync(_books.Book("new").AllowRepeatedEvents(), 2);
         }
         await using var repartitioned = await _books.Book("new").Configure(o => o.Partitions = 2).OpenAsync();
         var parked = Assert.Single(await repartitioned.Streams.ParkedAsync("audit"));

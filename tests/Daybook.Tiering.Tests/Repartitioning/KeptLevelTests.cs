@@ -22,7 +22,7 @@ public sealed class KeptLevelTests
                     await book.Admin.FinalizeUpgradeAsync();
                 await book.BackUpAsync(under);
                 if (operation == "restore")
-                    await target().RestoreAsync(under);
+                    await target().RestoreAsync(under, new() { SideEffectsOff = false });
                 else if (operation == "repartition")
                     await book.RepartitionAsync(target(), 2);
                 else
@@ -46,7 +46,7 @@ public sealed class KeptLevelTests
             await book.BackUpAsync(under);
         }
 
-        await Stores(restored)().RestoreAsync(under);
+        await Stores(restored)().RestoreAsync(under, new() { SideEffectsOff = false });
 
         Assert.Equal(new StoredLevel(new Version("0.6.0")), await StoredLevel.ReadAsync(restored, default));
     }

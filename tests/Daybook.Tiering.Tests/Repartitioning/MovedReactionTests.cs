@@ -28,7 +28,7 @@ public sealed class MovedReactionTests : IDisposable
             await book.IdleAsync();
             Assert.True(Nibble.Nibbled.Count >= total - JarBooks.Jars, "the reaction has caught up");
             await JarBooks.FillAsync(book, Nibble.Late);
-            await book.RepartitionAsync(_books.Book("new"), 3);
+            await book.RepartitionAsync(_books.Book("new").AllowRepeatedEvents(), 3);
             last = Nibble.Nibbled.Count;
         }
         Nibble.Waits.SetResult();
@@ -48,12 +48,12 @@ public sealed class MovedReactionTests : IDisposable
         await using (var book = await OpenAsync(_books.Book()))
         {
             await JarBooks.FillAsync(book, 2);
-            await book.RepartitionAsync(_books.Book($"{partitions}"), partitions);
+            await book.RepartitionAsync(_books.Book($"{partitions}").AllowRepeatedEvents(), partitions);
         }
         if (thenPartitions > 0)
         {
             await using var between = await OpenAsync(With(partitions));
-            await between.RepartitionAsync(_books.Book($"{thenPartitions}"), thenPartitions);
+            await between.RepartitionAsync(_books.Book($"{thenPartitions}").AllowRepeatedEvents(), thenPartitions);
         }
         tasted.IsUp = true;
         await using var last = await OpenAsync(With(thenPartitions > 0 ? thenPartitions : partitions));

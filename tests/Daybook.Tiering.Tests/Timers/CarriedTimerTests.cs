@@ -106,7 +106,7 @@ public sealed class CarriedTimerTests : IAsyncLifetime
         await _drips.TruncateAsync();
         await _drips.Book.BackUpAsync(_backups);
         Assert.Empty(await new BackupPlace(_backups).VerifyAsync());
-        await _drips.Place("copy").RestoreAsync(_backups, new RestoreOptions { SharesLedgers = isClone });
+        await _drips.Place("copy").RestoreAsync(_backups, new() { SharesLedgers = isClone, SideEffectsOff = false });
         await _drips.OpenAsync(() => isClone
             ? _drips.Place("copy").AddTimers().WithTiers(tiers => tiers.Offload(_backups))
             : _drips.Place("copy").AddTimers());
@@ -120,7 +120,7 @@ public sealed class CarriedTimerTests : IAsyncLifetime
         var before = await _drips.Book.Streams.HeadAsync();
         await _drips.SendAsync(new Dry("pending"));
         await _drips.Book.BackUpAsync(_backups);
-        await _drips.Place("copy").RestoreAsync(_backups, new RestoreOptions { Position = before });
+        await _drips.Place("copy").RestoreAsync(_backups, new() { Position = before, SideEffectsOff = false });
         await _drips.OpenAsync(() => _drips.Place("copy").AddTimers());
         Assert.Equal(Drips.Fired, await _drips.FireAsync());
     }

@@ -26,6 +26,9 @@ internal sealed class FeatureParts(JobSupervisor supervisor) : IAsyncDisposable
     /// <summary>The handlers of requests, the <see cref="StreamGate"/>, and other contracts that one feature implements.</summary>
     public FeatureServices Services { get; } = new();
 
+    /// <summary>Whether a feature does work that a copy of the book must not do next to its original.</summary>
+    public bool HasSideEffects { get; set; }
+
     /// <summary>Adds a job that is created for each ownership of a partition, and cancelled with it.</summary>
     public void AddPartitionJob(Func<PartitionOwner, IPartitionJob> create) => Owned.Add(owner =>
     {

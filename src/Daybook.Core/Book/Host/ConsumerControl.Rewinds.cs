@@ -10,15 +10,19 @@ internal sealed partial class ConsumerControl
 
     private static readonly OrderKey s_afterAll = new(SequenceNumber.MaxValue, new(default, new(long.MaxValue)));
 
+    private bool IncludesUnhandled { get; init; }
+
+    /// <summary>A control whose previews can include the events from before a reaction's start, and those that were skipped.</summary>
+    public ConsumerControl WithUnhandled(bool includes) => new(partitions) { IncludesUnhandled = includes };
+
     /// <inheritdoc cref="ConsumerAdminExtensions.PreviewRewindAsync(BookAdmin, string, DateTimeOffset, CancellationToken)"/>
     public async Task<RewindPreview> PreviewRewindAsync(string name, DateTimeOffset from, CancellationToken cancellationToken)
     {
         var reaction = ProgressRecords.WithPrefix(name);
-        var found = await EachAsync(each => AskAsync(new PreviewRewindQuery(each, reaction, new(Time: from)), cancellationToken))
-            .ConfigureAwait(false);
+        var found = await EachAsync(each => FindAsync(each, reaction, new(Time: from), cancellationToken)).ConfigureAwait(false);
         List<RewindShare> shares = [.. found.Select(each => each.Share).OfType<RewindShare>()];
         if (shares.Count == found.Count)
-            return new(reaction, shares);
+            return PreviewOf(reaction, shares);
         if (shares.Count > 0)
             throw new DaybookException(ErrorCode.Unavailable,
                 $"'{reaction}' runs in order on some partitions only. Preview the rewind again when the deployment has finished.");
@@ -31,11 +35,10 @@ internal sealed partial class ConsumerControl
     {
         RequestCheck.Position(from, partitions.Map.Count);
         var reaction = ProgressRecords.WithPrefix(name);
-        var (own, place) = await AskAsync(new PreviewRewindQuery(from.Partition, reaction, new(Offset: from.Offset)), cancellationToken)
-            .ConfigureAwait(false);
+        var (own, place) = await FindAsync(from.Partition, reaction, new(Offset: from.Offset), cancellationToken).ConfigureAwait(false);
         return own is null
             ? await PreviewCommandsAsync(reaction, place!.Value, cancellationToken).ConfigureAwait(false)
-            : new(reaction, await EachAsync(ShareOfAsync).ConfigureAwait(false));
+            : PreviewOf(reaction, await EachAsync(ShareOfAsync).ConfigureAwait(false));
 
         // Records with the same number are ordered by partition.
         Task<RewindShare> ShareOfAsync(PartitionId each) => each == from.Partition ? Task.FromResult(own) : ShareAsync(
@@ -47,10 +50,11 @@ internal sealed partial class ConsumerControl
     {
         if (preview.Shares.Count != partitions.Map.Count)
             throw new DaybookException(ErrorCode.InvalidArgument, "The preview was made for another book. Preview the rewind on this one.");
-        await EachAsync(each => StepAsync(each, onlyChecks: true)).ConfigureAwait(false);
+        await EachAsync(each => StepAsync(each, RewindStep.Check)).ConfigureAwait(false);
         try
         {
-            await EachAsync(each => StepAsync(each, onlyChecks: false)).ConfigureAwait(false);
+            var move = preview.IncludesUnhandled ? RewindStep.MoveWithSkipped : RewindStep.Move;
+            await EachAsync(each => StepAsync(each, move)).ConfigureAwait(false);
         }
         catch (DaybookException e)
         {
@@ -58,19 +62,25 @@ internal sealed partial class ConsumerControl
                 $"'{preview.Reaction}' may be rewound in some partitions only. Repeat the call before you resume it. {e.Message}", e);
         }
 
-        Task<bool> StepAsync(PartitionId partition, bool onlyChecks)
+        Task<bool> StepAsync(PartitionId partition, RewindStep step)
         {
             var share = preview.Shares[partition.Value];
             return AskAsync(
-                new RewindQuery(partition, preview.Reaction, share.Target, share.Handled, share.Ahead, onlyChecks), cancellationToken);
+                new RewindQuery(partition, preview.Reaction, share.Target, share.Handled, share.Ahead, step), cancellationToken);
         }
     }
 
     private async Task<RewindPreview> PreviewCommandsAsync(string reaction, OrderKey first, CancellationToken token) =>
-        new(reaction, await EachAsync(each => ShareAsync(each, reaction, new(Command: first), token)).ConfigureAwait(false));
+        PreviewOf(reaction, await EachAsync(each => ShareAsync(each, reaction, new(Command: first), token)).ConfigureAwait(false));
 
     private async Task<RewindShare> ShareAsync(PartitionId partition, string reaction, RewindStart start, CancellationToken token) =>
-        (await AskAsync(new PreviewRewindQuery(partition, reaction, start), token).ConfigureAwait(false)).Share!;
+        (await FindAsync(partition, reaction, start, token).ConfigureAwait(false)).Share!;
+
+    private Task<RewindFinding> FindAsync(PartitionId partition, string reaction, RewindStart start, CancellationToken token) =>
+        AskAsync(new PreviewRewindQuery(partition, reaction, start with { IncludesUnhandled = IncludesUnhandled }), token);
+
+    private RewindPreview PreviewOf(string reaction, List<RewindShare> shares) =>
+        new(reaction, shares) { IncludesUnhandled = IncludesUnhandled };
 
     private async Task<List<T>> EachAsync<T>(Func<PartitionId, Task<T>> ask)
     {

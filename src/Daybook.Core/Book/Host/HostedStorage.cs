@@ -56,8 +56,16 @@ internal sealed partial class HostedStorage : IAsyncDisposable
     /// <summary>The end of a journal that this process writes; null for others.</summary>
     public JournalOffset? HeadOf(PartitionId partition) => _book.HeadOf(partition);
 
-    /// <summary>Lets a repartitioning ask the owners how far it may copy.</summary>
-    public void Connect(BookRepartition repartition) => repartition.Owners = _book.Client.Transactions.Source().BoundAsync;
+    /// <summary>Lets a repartitioning ask how far it may copy, and how far the reactions are.</summary>
+    public void Connect(BookRepartition repartition)
+    {
+        repartition.Owners = _book.Client.Transactions.Source().BoundAsync;
+        repartition.InSink = async () =>
+        {
+            await RecordProgressAsync(CancellationToken.None).ConfigureAwait(false);
+            return await TryReactionsAsync(CancellationToken.None).ConfigureAwait(false);
+        };
+    }
 
     /// <summary>Has all partitions write what their next owners need, while they still serve.</summary>
     public Task PrepareAsync() => EachAsync(_book.Node.PrepareToStopAsync);

@@ -36,6 +36,8 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
 
     private bool SendsCommands => plan.Seams.Network is not null;
 
+    private bool RunsSideEffects => plan.HasSideEffects && !plan.Models.Now.Shapes.IsTrial;
+
     /// <summary>Whether the model gets its plugins from the book. The <see cref="BookAgreement"/> then completes a migration.</summary>
     private bool AwaitsPlugins => plan.Extension is not null && SendsCommands;
 
@@ -67,6 +69,8 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         await RecordModelAsync(book, accepted, twins, cancellationToken).ConfigureAwait(false);
         if (SendsCommands && !accepted.Model.Shapes.IsTrial)
             await new NewReactions(book, plan.Time).RecordAsync(plan.ReadModels.Reactions, cancellationToken).ConfigureAwait(false);
+        if (RunsSideEffects)
+            await LocationRecord.WriteAsync(book, cancellationToken).ConfigureAwait(false);
         if (plan.ClaimsIds)
             await book.BeginClaimPeriodIfNewAsync(cancellationToken).ConfigureAwait(false);
         plan.Models.Members = new MemberGuard(new FollowedShapes(book.Coordinator, plan.Scheduler).ReadAsync)
@@ -97,6 +101,8 @@ internal sealed class BookAdmission(StoredBook storage, BookPlan plan)
         var refusals = new Refusals();
         var consumers = plan.ReadModels.Classes;
         var isChecked = plan.Seams.IsChecked;
+        if (RunsSideEffects && replaced is null)
+            await refusals.CollectAsync(LocationRecord.RequireSameAsync(storage, token)).ConfigureAwait(false);
         if (isChecked && replaced is null)
             await refusals.CollectAsync(DeclaredCategories.RequireKnownAsync(model, consumers, _streams, token)).ConfigureAwait(false);
         if (isChecked)

@@ -20,7 +20,7 @@ internal static partial class BookFactory
         var engine = new BookEngine(plan);
         var book = new Book(engine);
         EngineMemory.Attach(engine);
-        book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
+        book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff && plan.HasSideEffects ? SideEffectSwitch.AreOff : null);
         book.Findings.Report("node", () => engine.Node.Serving.Finding);
         if (plan.Seams.ObservedAs is { } name)
             engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status, engine.Router, plan.Account));
@@ -39,7 +39,7 @@ internal static partial class BookFactory
         engine.Upgrade.Start(jobs);
         engine.Ids.Start(jobs);
         engine.Parts.Own(engine.Deploys).Start();
-        engine.Progress.Start();
+        engine.Progress.Start(plan.HasSideEffects);
         return book;
     }
 

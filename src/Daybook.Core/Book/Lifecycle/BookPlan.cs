@@ -81,6 +81,9 @@ internal sealed record BookPlan
 
     public FeatureParts Features => field ??= new(Jobs);
 
+    /// <summary>Whether it has reactions, outlets, timers or an outbox, or takes plugins, which may bring some.</summary>
+    public bool HasSideEffects => ReadModels.Reactions.Count > 0 || Features.HasSideEffects || Extension is not null;
+
     /// <summary>The log of the book as a whole.</summary>
     public ILogger Logger => field ??= Logging.CreateLogger(LogCategories.Book);
 

@@ -20,6 +20,9 @@ public sealed class RewindPreview
     /// <summary>Whether a partition goes back only to the start of its event log, because earlier events were truncated.</summary>
     public bool IsTruncated => Shares.Any(share => share.IsTruncated);
 
+    /// <inheritdoc cref="RewindStart.IncludesUnhandled"/>
+    internal bool IncludesUnhandled { get; init; }
+
     /// <summary>One for each partition, in order.</summary>
     internal IReadOnlyList<RewindShare> Shares { get; }
 }

@@ -60,21 +60,21 @@ internal sealed class PreviewRewindQuery(PartitionId partition, string reaction,
 /// <param name="target">The first record to repeat.</param>
 /// <param name="previewed">Its progress at the preview. With more, the rewind would repeat events that nobody has counted.</param>
 /// <param name="ahead">The records from the target on that stay handled.</param>
-/// <param name="onlyChecks">Whether nothing is changed.</param>
+/// <param name="step">What it does.</param>
 internal sealed class RewindQuery(
     PartitionId partition, string reaction, JournalOffset target, JournalOffset previewed, IReadOnlyList<HandledRecord> ahead,
-    bool onlyChecks)
+    RewindStep step)
     : ActionRpc(Number, partition)
 {
     public const RpcKind Number = (RpcKind)78;
 
-    public override bool Writes => !onlyChecks;
+    public override bool Writes => step != RewindStep.Check;
 
     public override bool MayBeSlow => true;
 
     public static RewindQuery Read(ref RecordDecoder decoder) => new(
         new PartitionId(decoder.ReadCount()), decoder.ReadText(), new(decoder.ReadVarint()), new(decoder.ReadVarint()),
-        RewindWire.ReadAhead(ref decoder), decoder.ReadByte() == 1);
+        RewindWire.ReadAhead(ref decoder), (RewindStep)decoder.ReadByte());
 
     public override void Write(RecordEncoder encoder)
     {
@@ -83,24 +83,40 @@ internal sealed class RewindQuery(
         encoder.WriteVarint(target.Value);
         encoder.WriteVarint(previewed.Value);
         RewindWire.WriteAhead(encoder, ahead);
-        encoder.WriteByte(onlyChecks ? (byte)1 : (byte)0);
+        encoder.WriteByte((byte)step);
     }
 
     public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
-        var run = await ((BookProjections)owner.Projections).Registry
-            .RewindableAsync(reaction, Partition, mustBePaused: true, cancellationToken).ConfigureAwait(false);
+        var projections = (BookProjections)owner.Projections;
+        var run = await projections.Registry.RewindableAsync(reaction, Partition, mustBePaused: true, cancellationToken)
+            .ConfigureAwait(false);
         if (run.Handled > previewed)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{reaction}' has moved on in partition {Partition} since the preview. Preview the rewind again now that it is paused.");
         if (target < run.Handled)
             await RewindSearch.RequireReadableAsync(run.Feed, target, cancellationToken).ConfigureAwait(false);
-        if (onlyChecks)
+        if (step == RewindStep.Check)
             return true;
+        if (step == RewindStep.MoveWithSkipped)
+            await SkippedEvents.ClearAsync(projections.Progress.Storage, run.Name, cancellationToken).ConfigureAwait(false);
         await run.RewindAsync(target, ahead, cancellationToken).ConfigureAwait(false);
 
         // An owner that is confirmed now has no successor that has read the progress before the change.
         await new ExtentRpc(Partition).ExecuteAsync(owner, cancellationToken).ConfigureAwait(false);
         return run.Feed.Stopped is { } replaced ? throw replaced : true;
     }
+}
+
+/// <summary>What a <see cref="RewindQuery"/> does. An owner of 0.6.0 knows no skipped events, and takes the last for the first.</summary>
+internal enum RewindStep : byte
+{
+    /// <summary>Moves the reaction back.</summary>
+    Move,
+
+    /// <summary>Changes nothing.</summary>
+    Check,
+
+    /// <summary>Moves the reaction back, and forgets which events were skipped.</summary>
+    MoveWithSkipped,
 }

@@ -14,6 +14,10 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
     private readonly IReadOnlyList<HandledRecord> _ahead = run.Ahead;
     private readonly CommandCut _commands = new(run.Feed, run.Owners, book.Storage.Former?.CopiedEndOf(run.Feed.Partition) ?? default);
 
+    /// <summary>Nothing before this offset is repeated.</summary>
+    private JournalOffset _floor;
+    private HashSet<Guid> _skipped = [];
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a reaction cannot read on from the offset.</exception>
     public static async Task RequireReadableAsync(PartitionFeed feed, JournalOffset target, CancellationToken cancellationToken)
     {
@@ -25,6 +29,12 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
 
     public async Task<RewindFinding> FindAsync(RewindStart start, CancellationToken cancellationToken)
     {
+        if (!start.IncludesUnhandled)
+        {
+            var state = await book.Storage.Progress.ReadAsync(reaction, _feed.Partition, cancellationToken).ConfigureAwait(false);
+            _floor = new(state?.History[0][ProgressHistory.Offset] ?? 0);
+            _skipped = await SkippedEvents.ReadAsync(book.Storage, run.Name, cancellationToken).ConfigureAwait(false);
+        }
         if (start.Command is { } command)
             return new(await ByCommandAsync(command, cancellationToken).ConfigureAwait(false), null);
         OrderKey? place = start.Offset is { } offset
@@ -39,10 +49,15 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
         return new(null, await _commands.FirstSinceAsync(start.Time.Value, first, cancellationToken).ConfigureAwait(false));
     }
 
+    private JournalOffset Limited(JournalOffset offset) => offset < _floor ? _floor : offset;
+
+    private ValueTask<int> CountAsync(IEnumerable<RecordedEvent> events, CancellationToken cancellationToken) => run.CountAsync(
+        _skipped.Count == 0 ? events : events.Where(each => !_skipped.Contains(SkippedEvents.IdOf(run.Name, each))), cancellationToken);
+
     /// <summary>It includes the records that the reaction has handled ahead of its checkpoint.</summary>
     private async Task<RewindShare> ByCommandAsync(OrderKey command, CancellationToken cancellationToken)
     {
-        var bound = await BeforeAsync(command.Sequence, cancellationToken).ConfigureAwait(false);
+        var bound = Limited(await BeforeAsync(command.Sequence, cancellationToken).ConfigureAwait(false));
         var first = await ReadableFromAsync(_feed, bound, cancellationToken).ConfigureAwait(false);
         var end = new JournalOffset(Math.Min(_feed.Head.Value, _ahead.Select(each => each.Offset + 1).Append(_handled.Value).Max()));
         var (cut, earlier) = await _commands.CutAsync(command, first, end, cancellationToken).ConfigureAwait(false);
@@ -56,7 +71,7 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
             var handled = batch.Events.Where(each => each.Position.Offset < _handled || _ahead.Contains(RecordOf(each))).ToList();
             oldest ??= handled.FirstOrDefault();
             ahead.AddRange(handled.Where(each => each.Position.Offset >= target && !IsRepeated(each)).Select(RecordOf).Distinct());
-            events += await run.CountAsync(handled.Where(IsRepeated), cancellationToken).ConfigureAwait(false);
+            events += await CountAsync(handled.Where(IsRepeated), cancellationToken).ConfigureAwait(false);
             next = batch.Next;
         }
         var mayLackEvents = bound < first && (oldest is null || !RewindStart.Precedes(OrderKey.Of(oldest), command));
@@ -69,10 +84,10 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
 
     private async Task<RewindShare> ByRecordAsync(RewindStart start, CancellationToken cancellationToken)
     {
-        var bound = start.Offset ?? (start.Time is { } time
+        var bound = Limited(start.Offset ?? (start.Time is { } time
             ? await BeforeAsync(time, cancellationToken).ConfigureAwait(false)
-            : await BeforeAsync(start.Place!.Value, cancellationToken).ConfigureAwait(false));
-        var target = start.Offset < _handled ? start.Offset : null;
+            : await BeforeAsync(start.Place!.Value, cancellationToken).ConfigureAwait(false)));
+        JournalOffset? target = start.Offset is not null && bound < _handled ? bound : null;
         var first = await ReadableFromAsync(_feed, bound, cancellationToken).ConfigureAwait(false);
         var mayLackEvents = bound < first;
         long events = 0;
@@ -85,7 +100,7 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
                 mayLackEvents &= handled.Count == 0 || start.IsReachedBy(handled[0]);
                 target = handled.Find(start.IsReachedBy)?.Position.Offset;
             }
-            events += await run.CountAsync(handled.Where(each => each.Position.Offset >= target), cancellationToken).ConfigureAwait(false);
+            events += await CountAsync(handled.Where(each => each.Position.Offset >= target), cancellationToken).ConfigureAwait(false);
             next = batch.Next;
         }
         return new RewindShare(target ?? _handled, _handled, events, mayLackEvents, []);

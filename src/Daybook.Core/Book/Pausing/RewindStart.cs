@@ -3,7 +3,7 @@ using Daybook.Core.Log;
 
 namespace Daybook;
 
-/// <summary>Where a rewind begins in a partition. Exactly one member is set.</summary>
+/// <summary>Where a rewind begins in a partition. Exactly one parameter is set.</summary>
 /// <param name="Time">At the first event with this time or a later one.</param>
 /// <param name="Offset">At this record.</param>
 /// <param name="Place">At the first event with this place in the book's order or a later one.</param>
@@ -11,14 +11,24 @@ namespace Daybook;
 internal readonly record struct RewindStart(
     DateTimeOffset? Time = null, JournalOffset? Offset = null, SequenceNumber? Place = null, OrderKey? Command = null)
 {
-    public static RewindStart Read(ref RecordDecoder decoder) => decoder.ReadByte() switch
+    private const int UnhandledFlag = 4;
+
+    /// <summary>Whether it includes the events from before the reaction's start, and those that were skipped.</summary>
+    public bool IncludesUnhandled { get; init; }
+
+    public static RewindStart Read(ref RecordDecoder decoder)
     {
-        0 => new(Time: new DateTimeOffset(decoder.ReadInt64(), TimeSpan.Zero)),
-        1 => new(Offset: new JournalOffset(decoder.ReadVarint())),
-        2 => new(Place: decoder.ReadSequence()),
-        3 when RewindWire.ReadPlace(ref decoder) is { } command => new(Command: command),
-        var kind => throw new DaybookException(ErrorCode.Corrupted, $"A request names an unknown start of a rewind: {kind}."),
-    };
+        var kind = decoder.ReadByte();
+        RewindStart start = (kind & ~UnhandledFlag) switch
+        {
+            0 => new(Time: new DateTimeOffset(decoder.ReadInt64(), TimeSpan.Zero)),
+            1 => new(Offset: new JournalOffset(decoder.ReadVarint())),
+            2 => new(Place: decoder.ReadSequence()),
+            3 when RewindWire.ReadPlace(ref decoder) is { } command => new(Command: command),
+            _ => throw new DaybookException(ErrorCode.Corrupted, $"A request names an unknown start of a rewind: {kind}."),
+        };
+        return start with { IncludesUnhandled = (kind & UnhandledFlag) != 0 };
+    }
 
     /// <summary>Offsets decide within a partition, because records without a number have their time, which can fall.</summary>
     public static bool Precedes(OrderKey left, OrderKey right) =>
@@ -33,7 +43,8 @@ internal readonly record struct RewindStart(
 
     public void Write(RecordEncoder encoder)
     {
-        encoder.WriteByte((byte)(Time is not null ? 0 : Offset is not null ? 1 : Place is not null ? 2 : 3));
+        var kind = Time is not null ? 0 : Offset is not null ? 1 : Place is not null ? 2 : 3;
+        encoder.WriteByte((byte)(IncludesUnhandled ? kind | UnhandledFlag : kind));
         if (Time is { } time)
             encoder.WriteInt64(time.UtcTicks);
         else if (Offset is { } offset)

@@ -33,6 +33,9 @@ internal sealed class LetterIndex(LetterContext context)
     public ProjectionStatus Annotate(ProjectionStatus status) =>
         _letters?.PendingIn(status.Projection, status.Partition) is int count and > 0 ? status with { DeadLetters = count } : status;
 
+    /// <summary>Whether the last listing has letters of a reaction that wait in a partition.</summary>
+    public bool HasPending(ProjectionId reaction, PartitionId partition) => _letters?.PendingIn(reaction, partition) > 0;
+
     /// <summary>How many letters of a reaction wait in the partitions that are owned here.</summary>
     public int CountOwned(string reaction) => context.Router.Map.All.Where(context.Router.Owns)
         .Sum(partition => _letters?.PendingIn(ProjectionId.OfReaction(reaction), partition) ?? 0);
@@ -42,6 +45,13 @@ internal sealed class LetterIndex(LetterContext context)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         await OfOwnerAsync(partition, isStale: false, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether the last listing has a letter that waits. Unlike a change, it never lists them again.</summary>
+    public async ValueTask<bool> IsPendingAsync(LetterKey key, CancellationToken cancellationToken)
+    {
+        using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
+        return _letters?.Find(key) is { IsPending: true };
     }
 
     /// <summary>Reads or changes the letters of a partition.</summary>

@@ -37,6 +37,21 @@ internal sealed class LocalDeadLetters : IDeadLetters
         string reaction, RecordedEvent recorded, int attempts, Exception error, CancellationToken cancellationToken) =>
         _intake.AddAsync(reaction, recorded, attempts, error, cancellationToken);
 
+    /// <summary>Marks the letter of an event as replayed, if it has one, because the event came again and was handled.</summary>
+    public async ValueTask ResolveAsync(string reaction, RecordedEvent recorded, CancellationToken cancellationToken)
+    {
+        var key = LetterKey.Of(reaction, recorded.Stream, recorded.Version, _context.Router.Map);
+        if (!await Index.IsPendingAsync(key, cancellationToken).ConfigureAwait(false))
+            return;
+        await UseAsync(key, async letters =>
+        {
+            if (letters.Find(key) is not { IsPending: true })
+                return;
+            await letters.MarkReplayedAsync(key, _context.Time.GetUtcNow()).ConfigureAwait(false);
+            _context.Logger.LetterReplayed(reaction, recorded.Stream, recorded.Version);
+        }, cancellationToken).ConfigureAwait(false);
+    }
+
     public ValueTask<IReadOnlyList<DeadLetter>> ListAsync(string? reaction = null, CancellationToken cancellationToken = default) =>
         _context.Router.Closing.EndsAsync(
             async (name, token) =>
@@ -59,6 +74,7 @@ internal sealed class LocalDeadLetters : IDeadLetters
         {
             if (entry is not { IsPending: true })
                 return false;
+            await NoteSkippedAsync(entry.Key, token).ConfigureAwait(false);
             await UseAsync(entry.Key, letters => letters.DeleteAsync(entry, token), token).ConfigureAwait(false);
             _context.Logger.LetterDropped(reaction, stream, version);
             return true;
@@ -84,6 +100,17 @@ internal sealed class LocalDeadLetters : IDeadLetters
             }
         },
         LetterKey.Of(reaction, stream, version, _context.Router.Map), cancellationToken);
+
+    /// <summary>Only a reaction can be rewound, so the letters of others are not noted.</summary>
+    private async Task NoteSkippedAsync(LetterKey key, CancellationToken cancellationToken)
+    {
+        var book = await _context.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
+        var reaction = ProgressRecords.WithPrefix(key.Reaction);
+        var partition = key.PartitionIn(_context.Router.Map);
+        if (!key.IsOfSubscription && await book.Progress.ReadAsync(reaction, partition, cancellationToken).ConfigureAwait(false) is not null
+            && await new LetterStore(book.Coordinator).ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } letter)
+            await SkippedEvents.AddAsync(book, key.Reaction, [letter.Id], cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>A former owner may have stored the letter after the last listing.</summary>
     private async ValueTask<LetterEntry?> FindAsync(LetterKey key, CancellationToken cancellationToken)

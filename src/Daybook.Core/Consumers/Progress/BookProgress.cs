@@ -50,7 +50,7 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, JobSuper
     /// <summary>Whether the host is stopping the services that were registered before the book, and closes the book next.</summary>
     public bool IsHostStopping => _isHostStopping;
 
-    public void Start() => Switch.Watch(_closing.Token);
+    public void Start(bool hasSideEffects) => Switch.Watch(warns: hasSideEffects, _closing.Token);
 
     public void NoteHostStopping() => _isHostStopping = true;
 

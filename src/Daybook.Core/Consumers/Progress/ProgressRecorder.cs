@@ -38,6 +38,16 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
     /// <inheritdoc cref="ProgressState.Ahead"/>
     public IReadOnlyList<HandledRecord> Ahead { get; private set; } = [];
 
+    /// <summary>Whether it was rewound, and is not yet back where it was.</summary>
+    public bool IsRepeating
+    {
+        get
+        {
+            lock (_lock)
+                return _next < _repeatsUntil;
+        }
+    }
+
     /// <summary>Whether the book lacks progress that must not wait for long.</summary>
     public bool IsUrgent
     {

@@ -11,7 +11,8 @@ internal sealed partial class SideEffectSwitch(Opening<StoredBook> storage, JobS
 {
     /// <summary>Continues a sentence about side effects.</summary>
     public const string AreOff =
-        "are off in this copy of a book. Run 'daybook side-effects on' to start its reactions, outlets and timers.";
+        "are off in this copy of a book. Run 'daybook side-effects on' to start its reactions, outlets and timers, or call " +
+        "book.Admin.TurnOnSideEffectsAsync(). Unless the original is gone, first point them to test services.";
 
     public const string Reason = $"Side effects {AreOff}";
 
@@ -37,16 +38,18 @@ internal sealed partial class SideEffectSwitch(Opening<StoredBook> storage, JobS
     }
 
     /// <summary>Polls the book until the side effects are on.</summary>
-    public void Watch(CancellationToken closing) =>
-        jobs.Start(new("side-effect-switch") { Backoff = new(s_interval, s_interval) }, StepAsync, closing);
+    /// <param name="warns">False for an application that has none.</param>
+    /// <param name="closing">Ends the job.</param>
+    public void Watch(bool warns, CancellationToken closing) => jobs.Start(
+        new("side-effect-switch") { Backoff = new(s_interval, s_interval) }, (job, stop) => StepAsync(job, warns, stop), closing);
 
-    private async ValueTask<NextRun> StepAsync(Job job, CancellationToken stop)
+    private async ValueTask<NextRun> StepAsync(Job job, bool warns, CancellationToken stop)
     {
         if (storage.Value is null)
             job.Progress.Idle();
         var book = await storage.OpenedAsync(stop).ConfigureAwait(false);
         job.Progress.Begin();
-        if (IsOff && _reminders.Observe(out _))
+        if (IsOff && warns && _reminders.Observe(out _))
             LogOff(logger);
         if (IsOff && await book.AreSideEffectsOffAsync(stop).ConfigureAwait(false))
             return NextRun.After(s_interval);

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -12,6 +13,8 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
     private const int MostCrashes = 5;
 
     private readonly StoredAttempts? _attempts = run.Effect.InBook is { } book ? new StoredAttempts(run, book) : null;
+    private volatile HashSet<Guid> _skipped = [];
+    private volatile LocalDeadLetters? _letters;
 
     private bool HasLimit => policy is not { MaxAttempts: null, MaxDuration: null };
 
@@ -22,13 +25,16 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
     public async ValueTask<bool> MayConcernAsync(ProjectedEvent projected) =>
         (_attempts is not null && await _attempts.DistrustsAsync(projected.Recorded).ConfigureAwait(false)) || caller.MayConcern(projected);
 
-    /// <summary>Loads the dead letters, if the reaction can have any.</summary>
+    /// <summary>Loads the dead letters, if the reaction can meet any. After a rewind, it also loads the events to leave out.</summary>
     public async ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
-        if (policy.Then != GiveUp.DeadLetter)
+        if (run.Progress.Stored.InBook is { IsRepeating: true })
+            _skipped = await SkippedEvents.ReadAsync(run.Effect.InBook!.Storage, caller.Name, cancellationToken).ConfigureAwait(false);
+        else if (policy.Then != GiveUp.DeadLetter)
             return;
         var reacting = await caller.BookAsync(cancellationToken).ConfigureAwait(false);
         await reacting.DeadLetters.Index.LoadAsync(run.Feed.Partition, cancellationToken).ConfigureAwait(false);
+        _letters = reacting.DeadLetters;
     }
 
     /// <summary>Returns when progress may pass the event: it was handled, skipped or deleted, or its dead letter is durable.</summary>
@@ -38,6 +44,8 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
     public async ValueTask DeliverAsync(ProjectedEvent projected, bool hasWaited)
     {
         var (recorded, delivery) = (projected.Recorded, new Delivery());
+        if (_skipped.Count > 0 && _skipped.Contains(SkippedEvents.IdOf(caller.Name, recorded)))
+            return;
         delivery.IsNew = recorded.Position.Offset >= run.Feed.TakenOverAt;
         if (_attempts is not null)
             await _attempts.BeginAsync(recorded, delivery).ConfigureAwait(false);
@@ -88,9 +96,10 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
     /// <exception cref="PoisonEventException">Call again when an operator asks for it, or a retry after parking is due.</exception>
     private async ValueTask TryAsync(ProjectedEvent projected, Delivery delivery)
     {
-        if (delivery.GaveUpWith is null)
+        if (delivery.GaveUpWith is null && !delivery.IsHandled)
         {
             delivery.GaveUpWith = await AttemptAsync(projected, delivery).ConfigureAwait(false);
+            delivery.IsHandled = delivery.GaveUpWith is null;
             delivery.Crashes = 0;
             if (delivery.GaveUpWith is not null && CountsWhileParked)
                 _attempts?.NoteFailure(projected.Recorded, delivery);
@@ -99,6 +108,22 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
         }
         if (delivery.GaveUpWith is { } error && !run.Context.Decoder.IsDeleted(projected.Recorded))
             await GiveUpAsync(projected.Recorded, delivery, error).ConfigureAwait(false);
+        else if (delivery.IsHandled && _letters?.Index.HasPending(run.Effect.Id, run.Feed.Partition) == true)
+            await ResolveLetterAsync(_letters, projected.Recorded, delivery).ConfigureAwait(false);
+    }
+
+    /// <summary>A replay would handle the event again.</summary>
+    private async ValueTask ResolveLetterAsync(LocalDeadLetters letters, RecordedEvent recorded, Delivery delivery)
+    {
+        try
+        {
+            await letters.ResolveAsync(caller.Name, recorded, run.Ending).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (!run.Ending.IsCancellationRequested)
+        {
+            throw Retry(recorded, delivery,
+                new DaybookException(ErrorCode.Unavailable, $"Its dead letter was not removed: {ExceptionText.Of(e)}", e));
+        }
     }
 
     /// <returns>The error that makes the reaction give up; null if the event was handled.</returns>

@@ -10,6 +10,9 @@ internal sealed class Delivery
     /// <summary>How often the reaction has been called, including the call in flight.</summary>
     public int Attempts { get; set; }
 
+    /// <summary>Whether an attempt has succeeded, so that at most its dead letter is left to resolve.</summary>
+    public bool IsHandled { get; set; }
+
     /// <summary>The failures in a row, including those of storing the dead letter.</summary>
     public int Failures { get; set; }
 

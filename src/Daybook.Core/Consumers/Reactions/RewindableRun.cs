@@ -20,6 +20,9 @@ internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, IPartitio
 
     public PartitionFeed Feed => feed;
 
+    /// <summary>The reaction's name, without its prefix.</summary>
+    public string Name => run.Effect.Id.PlainName;
+
     public bool IsPaused => isPaused;
 
     /// <summary>The offset of the first record that it has not handled.</summary>

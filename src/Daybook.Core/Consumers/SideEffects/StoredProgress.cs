@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -56,6 +57,12 @@ internal sealed class StoredProgress(EffectRun run)
     /// known where the checkpoint is, so the next call reads it.</summary>
     public async ValueTask AdvanceAsync(JournalOffset next, List<RecordedEvent> skipped)
     {
+        if (skipped.Count > 0 && run.Effect.InBook is { } book)
+        {
+            var name = run.Effect.Id.PlainName;
+            await SkippedEvents.AddAsync(book.Storage, name, skipped.Select(each => SkippedEvents.IdOf(name, each)), CancellationToken.None)
+                .ConfigureAwait(false);
+        }
         if (_sink is null)
             return;
         using var turn = await _turn.EnterAsync().ConfigureAwait(false);

@@ -50,10 +50,23 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         }
         var map = new PartitionMap(book.Partitions, PlacementRule.FromStored(book.Placement));
         await WriteAsync(BookKeys.Partitions, new PartitionsRecord(map).ToBytes(), cancellationToken).ConfigureAwait(false);
+        await TurnOffCopyAsync(found, cancellationToken).ConfigureAwait(false);
         await WriteAsync(BookKeys.Id, Encoding.ASCII.GetBytes(book.Book.ToString("D")), cancellationToken).ConfigureAwait(false);
         await LevelRepair.RecordAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
         report("The manifests were written.");
         return lost.Count == 0 && await IsWholeAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>A separated or restored book may have had its side effects off, which only the lost records showed.</summary>
+    private async ValueTask TurnOffCopyAsync(List<FoundLedger> found, CancellationToken cancellationToken)
+    {
+        var origins = found.Select(ledger => ledger.Origin).OfType<LedgerOrigin>().ToList();
+        if (!origins.Exists(origin => origin.Level >= BookLevels.V06)
+            || !origins.Exists(origin => origin.Book != origins[0].Book || origin.Epoch.Value >= NewBook.EpochGap)
+            || await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is not null)
+            return;
+        await SideEffectRecord.WriteAsync(coordinator, cancellationToken).ConfigureAwait(false);
+        report("The book was made from another, so its reactions, outlets and timers are off. To start them: daybook side-effects on");
     }
 
     /// <summary>An origin of each book. A separated copy has the ledgers of its original, which do not count as another book.</summary>

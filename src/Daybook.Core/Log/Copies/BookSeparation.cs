@@ -44,6 +44,15 @@ public static class BookSeparation
         await DeleteAsync(coordinator, BookKeys.Separating, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Declares that a moved or copied book replaces its original, so that its side effects may run where it is now.</summary>
+    /// <param name="coordinator">The records of the book.</param>
+    /// <param name="cancellationToken">Cancels the operation. It can be repeated.</param>
+    public static async ValueTask AdoptAsync(ICoordinator coordinator, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(coordinator);
+        await LocationRecord.AdoptAsync(coordinator, cancellationToken).ConfigureAwait(false);
+    }
+
     private static async ValueTask<CoordinationRecord> ReadNamingAsync(ICoordinator coordinator, CancellationToken cancellationToken)
     {
         await BookIdentity.ExpectHereAsync(coordinator, cancellationToken).ConfigureAwait(false);
@@ -52,7 +61,7 @@ public static class BookSeparation
         var naming = await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
                 "Only releases before 0.2.0 have opened this book, so it cannot be separated in place. Nothing was changed. Back it up, " +
-                "and run 'daybook restore --side-effects-off'.");
+                "and run 'daybook restore'.");
         return await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is { } id
             && Guid.TryParse(id.Value.Span, out _)
             ? naming

@@ -22,6 +22,9 @@ internal sealed class BookRepartition(
     /// <summary>Reaches the owners of the running book; null in the tool.</summary>
     public BoundSource? Owners { private get; set; }
 
+    /// <summary>Returns the checkpoints of reactions in the sink, while the book runs.</summary>
+    public Func<Task<IReadOnlyList<ReactionProgress>>>? InSink { private get; set; }
+
     /// <summary>Copies the book, or completes a re-partitioning that was interrupted at its last step.</summary>
     /// <param name="from">The book.</param>
     /// <param name="openTarget">Opens the stores of the new book; they are closed again at the end.</param>
@@ -36,13 +39,19 @@ internal sealed class BookRepartition(
         if (!options.AllowsUnmatchedPlacement && !hasEnded)
             await new PlacementCheck(before.Rule, maps.After.Rule).RunAsync(from, before.Count, scheduler, cancellationToken)
                 .ConfigureAwait(false);
+        var consumers = new ConsumerCheck(from, before.Count, scheduler, InSink) { AllowsRepeats = options.AllowsRepeatedEvents };
+        if (!hasEnded)
+            await consumers.RunAsync(cancellationToken).ConfigureAwait(false);
         var to = await openTarget(cancellationToken).ConfigureAwait(false);
         await using var closing = to.ConfigureAwait(false);
         if (await from.ResumeMoveAsync(to, scheduler, cancellationToken).ConfigureAwait(false) is not { } book)
             return;
         for (var number = 1; ; number++)
         {
-            var attempt = new RepartitionAttempt(book, maps, to, options, scheduler, progress) { Finish = Finish, Owners = Owners };
+            var attempt = new RepartitionAttempt(book, maps, to, options, scheduler, progress)
+            {
+                Finish = Finish, Owners = Owners, Consumers = consumers,
+            };
             try
             {
                 await attempt.RunAsync(stop, cancellationToken).ConfigureAwait(false);

@@ -25,6 +25,9 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
     /// <summary>Where the positions of the book lie in the other.</summary>
     public IReadOnlyList<long[]> Marks => _marks;
 
+    /// <summary>For each partition of the book, the offset after the last placed record at which consumers may get events.</summary>
+    public JournalOffset[] EventsEnds { get; } = new JournalOffset[from.Length];
+
     /// <summary>Where the starts of its reactions lie in the other.</summary>
     public ReactionStarts Starts { get; } = new(maps, to);
 
@@ -94,8 +97,11 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Map
         {
             if (source.Rest.Offset == 0 && OwnStreams.SharedIn(source, source.Rest).Count > 0)
                 await CountAsync(ends, cancellationToken).ConfigureAwait(false);
-            if (source.Rest[0].Read() is { IsAccepted: true } or { Step: TransactionStep.Committed })
+            if (ConsumerCheck.ShowsEvents(source.Rest[0].Read()))
+            {
                 Starts.Reach(source.Partition, source.Cursor);
+                EventsEnds[source.Partition.Value] = source.Cursor.Plus(1);
+            }
             await Placement.PlaceAsync(source, cancellationToken).ConfigureAwait(false);
             source.Pass();
             foreach (var journal in source.Rest.Count == 0 ? to : [])

@@ -30,6 +30,9 @@ internal sealed class RepartitionAttempt(
     /// <inheritdoc cref="BookRepartition.Owners"/>
     public required BoundSource? Owners { private get; init; }
 
+    /// <summary>Runs again before the book stops, because consumers can fall behind during the copy.</summary>
+    public required ConsumerCheck Consumers { private get; init; }
+
     /// <inheritdoc cref="CopyNumbers.HasMissedCommand"/>
     public bool HasMissedCommand { get; private set; }
 
@@ -71,7 +74,7 @@ internal sealed class RepartitionAttempt(
             Book = from.Id, Partitions = maps.Before.Count, Marks = merge.Marks,
             Placement = maps.Before.Rule.ToStored(), NewPlacement = maps.After.Rule.ToStored(),
         };
-        await WriteRecordsAsync(naming, former, merge.Starts, reactions, cancellationToken).ConfigureAwait(false);
+        await WriteRecordsAsync(naming, former, merge, reactions, cancellationToken).ConfigureAwait(false);
         await removals.ExpectNoneAsync(cancellationToken).ConfigureAwait(false);
         await Finish().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // the last chance: the next step ends the old book
@@ -104,6 +107,7 @@ internal sealed class RepartitionAttempt(
         await FollowAndCompleteAsync(merge, cancellationToken).ConfigureAwait(false);
         await EachAsync(targets, target => target.TakeRecoveryPointAsync(cancellationToken)).ConfigureAwait(false);
         await WriteManifestsAsync(targets, cancellationToken).ConfigureAwait(false);
+        await Consumers.RunAsync(cancellationToken).ConfigureAwait(false);
         await FollowAsync(merge, cancellationToken).ConfigureAwait(false);
     }
 
@@ -179,10 +183,10 @@ internal sealed class RepartitionAttempt(
         EachAsync(targets, target => Book.WriteManifestAsync(target.Partition, target.Manifest, cancellationToken));
 
     /// <summary>Writes the remaining coordination records, except the id.</summary>
-    private async ValueTask WriteRecordsAsync(BookNaming naming, FormerPositions former, ReactionStarts starts,
+    private async ValueTask WriteRecordsAsync(BookNaming naming, FormerPositions former, JournalMerge merge,
         IReadOnlyList<ReactionProgress> reactions, CancellationToken cancellationToken)
     {
-        var consumers = new MovedConsumers(former, starts, _id, maps.After);
+        var consumers = new MovedConsumers(former, merge, _id, maps.After);
         var before = await StoredBook.ReadLevelAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
         var level = new StoredLevel(BookMigration.WrittenLevel(before));
         await Book.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming, level), cancellationToken).ConfigureAwait(false);

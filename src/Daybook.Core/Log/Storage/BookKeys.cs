@@ -36,6 +36,9 @@ internal static class BookKeys
     /// <summary>Exists while reactions, outlets and timers are off.</summary>
     public const string SideEffectsOff = "side-effects-off";
 
+    /// <summary>Where the book last ran its side effects. No copy carries it.</summary>
+    public const string Location = "location";
+
     /// <summary>The projections, reactions and outlets that an operator has paused.</summary>
     public const string Pauses = "pauses";
 

@@ -19,9 +19,13 @@ internal static class SideEffectRecord
         var raised = NamingRecord.ToBytes(naming, new StoredLevel(BookMigration.WrittenLevel(level)));
         await BookMigration.NotePendingAsync(coordinator, level, cancellationToken).ConfigureAwait(false);
         await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, raised, record?.Version, cancellationToken).ConfigureAwait(false);
+        await WriteAsync(coordinator, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The same for a book that has level 0.6.0 or a later one.</summary>
+    public static async ValueTask WriteAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
         await BookIdentity.ReadOrCreateAsync(coordinator, BookKeys.SideEffectsOff, """{"format":1}""", cancellationToken)
             .ConfigureAwait(false);
-    }
 
     /// <returns>False if they were on already.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book's separation was interrupted.</exception>

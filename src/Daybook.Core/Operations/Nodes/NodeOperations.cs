@@ -95,11 +95,14 @@ internal sealed partial class NodeOperations(NodeClient node) : BookOperations
 
     public override async Task<(long Events, string Note)> RewindAsync(RewindOrder order, CancellationToken cancellationToken)
     {
-        var result = await node.PostAsync("rewind", new()
+        var body = new JsonObject
         {
             ["reaction"] = order.Reaction, ["since"] = order.Since, ["position"] = order.Position, ["dryRun"] = order.DryRun,
             ["events"] = order.Events,
-        }, cancellationToken).ConfigureAwait(false);
+        };
+        if (order.IncludeUnhandled) // a node of 0.6.0 rejects the member
+            body["includeUnhandled"] = true;
+        var result = await node.PostAsync("rewind", body, cancellationToken).ConfigureAwait(false);
         return ((long)result!["events"]!, (string)result["note"]!);
     }
 

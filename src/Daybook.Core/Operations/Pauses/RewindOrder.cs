@@ -10,6 +10,9 @@ namespace Daybook.Core.Operations;
 /// <param name="Events">The count that the operator has seen and confirmed. All but a dry run need it.</param>
 internal sealed record RewindOrder(string Reaction, string? Since = null, string? Position = null, bool DryRun = false, long? Events = null)
 {
+    /// <summary>Whether it includes the events from before the reaction's start, and those that were skipped.</summary>
+    public bool IncludeUnhandled { get; init; }
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the order is incomplete or malformed.</exception>
     public Task<RewindPreview> PreviewAsync(ConsumerControl control, CancellationToken cancellationToken) => (Since, Position) switch
     {

@@ -16,7 +16,8 @@ internal sealed class Copies(Life life)
     {
         var saved = _latest ??= await SaveAsync();
         var site = Deployment.NewSite(random, saved.Layout);
-        await site.AsTarget().RestoreAsync(Deployment.Under, new RestoreOptions { Backup = saved.Name, SharesLedgers = asClone });
+        await site.AsTarget()
+            .RestoreAsync(Deployment.Under, new() { Backup = saved.Name, SharesLedgers = asClone, SideEffectsOff = false });
         Deployment.Server!.Crash();
         (life.Expected, Deployment.Outside.Effects) = (saved.Expected.Copy(), saved.Effects);
         await life.OpenAsNewBookAsync(site);
@@ -31,7 +32,7 @@ internal sealed class Copies(Life life)
         var site = Deployment.NewSite(random, saved.Layout);
         try
         {
-            await site.AsTarget().RestoreAsync(Deployment.Under, new RestoreOptions { Backup = saved.Name, Time = moment.Time });
+            await site.AsTarget().RestoreAsync(Deployment.Under, new() { Backup = saved.Name, Time = moment.Time, SideEffectsOff = false });
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Truncated && life.Expected.HasLostEvents)
         {

@@ -56,6 +56,7 @@ internal sealed class Repartitions(Life life)
         var (partitions, groups) = site.Layout;
         var target = groups == Deployment.Site.Layout.Groups ? site.AsTarget()
             : site.AsTarget().UsePlacement(groups.Rule, allowUnmatched: true); // the life may not have written such keys yet
+        target.AllowRepeatedEvents(); // its consumers may be paused or stopped
         return Deployment.Book.RepartitionAsync(target, partitions, cancellationToken: cancellationToken).AsTask();
     }
 }

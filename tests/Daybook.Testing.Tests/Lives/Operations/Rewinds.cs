@@ -70,7 +70,7 @@ internal sealed class Rewinds(Life life)
         life.Log.Note($"  previews from {time:O}");
         var later = kept.FindAll(e => e.Metadata.Time >= time);
         var happened = later.FindAll(e => e.Metadata.Time <= Deployment.Calendar.GetUtcNow() && IsReadable(e));
-        var preview = await Deployment.Book.Admin.PreviewRewindAsync(name, time);
+        var preview = await Deployment.Book.Admin.PreviewRewindAsync(name, time, includeUnhandled: true);
         return places is null ? new(preview, From(happened), From(later)) : new(preview, happened.Contains, _ => true);
 
         static Func<RecordedEvent, bool> From(List<RecordedEvent> events) =>
@@ -81,7 +81,8 @@ internal sealed class Rewinds(Life life)
     private async Task<Previewed> PreviewAsync(string name, RecordedEvent start, CommandPlaces? places)
     {
         life.Log.Note($"  previews from {start.Position}");
-        return new(await Deployment.Book.Admin.PreviewRewindAsync(name, start.Position), e => Follows(e) == true, e => Follows(e) != false);
+        var preview = await Deployment.Book.Admin.PreviewRewindAsync(name, start.Position, includeUnhandled: true);
+        return new(preview, e => Follows(e) == true, e => Follows(e) != false);
 
         bool? Follows(RecordedEvent e) => places is null || !start.Sequence.IsStored ? FollowsByRecord(e)
             : places.Of(e) - places.Of(start) is { } distance ? distance >= 0

@@ -24,6 +24,7 @@ internal sealed class OutboxFeature : BookFeature
         if (plan.ReadModels.Names.Contains(ProjectionId.ReactionPrefix + OutboxLetters.Reaction))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The outbox keeps its dead letters under the name '{OutboxLetters.Reaction}', which a reaction has. Rename the reaction.");
+        plan.Features.HasSideEffects = true;
         plan.Features.Services.Add(tables.All.ToDictionary(each => each.Key, each => each.Value()));
         if (builder.Settings.Find<RejectionHandlers>() is { } handlers)
             plan.Features.Services.Add(handlers);
