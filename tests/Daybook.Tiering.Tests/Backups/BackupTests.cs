@@ -130,7 +130,7 @@ public sealed class BackupTests : IDisposable
                 await book.SendAsync(new Drip("0", 6, DateTimeOffset.UtcNow.AddHours(1)), new CommandId(Guid.NewGuid())));
             await book.BackUpAsync(_books.Under);
         }
-        await _books.Book("restored").RestoreAsync(_books.Under);
+        await _books.Book("restored").RestoreAsync(_books.Under, new() { SideEffectsOff = false });
         await using var restored = await _books.Book("restored").AddTimers().OpenAsync(time: new ShiftedTime(2));
         var filled = restored.Streams.SubscribeAsync(filter: new EventFilter { Category = "jar" })
             .Select(next => (next.Deserialize() as Filled)?.By);

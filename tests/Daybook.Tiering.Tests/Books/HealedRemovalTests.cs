@@ -21,7 +21,7 @@ public sealed class HealedRemovalTests
         var (damaged, restored) = (await _sales.DamageAsync(Enum.Parse<LedgerPurpose>(kind)), new SalesBook());
 
         await _sales.BackUpAsync();
-        await Builder(restored).RestoreAsync(_sales.Backups);
+        await Builder(restored).RestoreAsync(_sales.Backups, new() { SideEffectsOff = false });
         Assert.True(await BookDoctor.ExamineAsync(_sales.Stored, apply: true, _ => { }, default));
 
         Assert.Null((await _sales.ManifestAsync()).FindDerived(damaged));

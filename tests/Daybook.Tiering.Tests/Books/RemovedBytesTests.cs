@@ -31,7 +31,7 @@ public sealed class RemovedBytesTests : IDisposable
         }
         await ExpireAndBackUpAsync();
 
-        await Builder("restored").RestoreAsync(Under.Folder(_folder["backups"]));
+        await Builder("restored").RestoreAsync(Under.Folder(_folder["backups"]), new() { SideEffectsOff = false });
         await ExpectStatesAsync("restored");
         await ExpectStatesAsync("book");
         Assert.Empty(FilesWith(Redacted, OfTenant, Expired));

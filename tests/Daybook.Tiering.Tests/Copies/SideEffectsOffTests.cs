@@ -104,9 +104,12 @@ public sealed class SideEffectsOffTests : IAsyncLifetime
     [Fact]
     public async Task Restored_book_without_side_effects_has_nothing_to_report()
     {
-        await Staging().RestoreAsync(_books.Backups);
+        var backups = Under.Folder(_books.Folder["other backups"]);
+        await using (var plain = await _books.Plain("plain").OpenAsync())
+            await plain.BackUpAsync(backups);
+        await _books.Plain("next").RestoreAsync(backups);
 
-        await using var book = await Staging().OpenAsync(logging: _books.Log);
+        await using var book = await _books.Plain("next").OpenAsync(logging: _books.Log);
         await book.IdleAsync();
 
         Assert.True(await book.Admin.AreSideEffectsOffAsync());
@@ -117,7 +120,6 @@ public sealed class SideEffectsOffTests : IAsyncLifetime
     public async Task Copied_folder_does_nothing_until_it_is_declared_and_its_original_is_not_asked()
     {
         _books.Copy("production", "staging");
-        await (await Staging().OpenAsync()).DisposeAsync(); // a program without side effects neither asks nor answers
 
         var refusal = await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(Staging()));
 
@@ -141,13 +143,14 @@ public sealed class SideEffectsOffTests : IAsyncLifetime
         }
         else
         {
-            await using var old = await _books.Plain("production").OpenAsync();
+            await using var old = await OpenAsync(_books.Plain("production"));
             await (how == "promote" ? old.PromoteAsync(_books.Plain("next")) : old.RepartitionAsync(_books.Plain("next"), 2));
         }
 
         await using var book = await OpenAsync(next);
+        await CopiedBooks.FillAsync(book, 1, by: 10);
 
-        await Wait.UntilAsync(() => _outside.Effects.Contains("mail 100"), "the timer has fired");
+        await Wait.UntilAsync(() => _outside.Effects.Contains("mail 10"), "the reaction runs");
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class LaggingConsumerTests : IDisposable
     {
         await using var book = await OpenAsync(_books.Book());
         await JarBooks.FillAsync(book, 1);
-        await book.Streams.SubscribeAsync("audit").Take(2).CountAsync();
+        await book.Streams.SubscribeAsync("audit").Take(2).Select(each => each.Recorded).ToListAsync();
         await book.Admin.PauseConsumerAsync("reaction:sip");
         await JarBooks.FillAsync(book, 1);
 
@@ -61,7 +61,7 @@ public sealed class LaggingConsumerTests : IDisposable
         for (var round = 0; round < 3; round++)
             await JarBooks.FillAsync(book, 1);
         var filter = new EventFilter { Partition = (await book.Streams.ReadAsync(new StreamId("jar/0")).FirstAsync()).Position.Partition };
-        await book.Streams.SubscribeAsync("shard", filter).Take(2).CountAsync();
+        await book.Streams.SubscribeAsync("shard", filter).Take(2).Select(each => each.Recorded).ToListAsync();
 
         var refusal = await RefusalAsync(book, _books.Book("new").AllowRepeatedEvents());
 
