@@ -1,18 +1,19 @@
 import { openDialog, possibleActions } from './actions.js';
 import { el, fetchJson, text } from './dom.js';
-import { followRemoval } from './removals.js';
+import { followRemoval, forceChoice } from './removals.js';
 import { ofTenant } from './tenant.js';
 
 /** The button that deletes is enabled only after the dry run. */
 function askToDelete(stream) {
   const report = el('pre', { 'aria-label': 'Dry run' }), status = el('p', { role: 'status' }), problem = el('p.bad', { role: 'alert' });
+  const { force, label } = forceChoice();
   const preview = el('button.main', { type: 'button', click: () => send(true) }, 'Dry run');
   const act = el('button.danger', { type: 'button', disabled: true, click: () => send(false) }, 'Delete for good');
   const cancel = el('button', { type: 'button', click: close }, 'Cancel');
-  const dialog = el('dialog.redact', { 'aria-label': 'Delete this aggregate?', close },
+  const dialog = el('dialog.redact', { 'aria-label': 'Delete this aggregate?', close, input: () => act.disabled = true },
     el('h2', null, `Delete ${stream}${ofTenant}?`),
     el('p', null, 'Its events are permanently removed from the book, and its key cannot be used again. The action is recorded with your name.'),
-    report, status, problem, el('div.acts', null, preview, act, cancel));
+    label, report, status, problem, el('div.acts', null, preview, act, cancel));
   let hasStarted = false;
 
   function close() {
@@ -21,8 +22,8 @@ function askToDelete(stream) {
   }
 
   async function send(dryRun) {
-    const body = JSON.stringify({ streams: [stream], dryRun });
-    act.disabled = preview.disabled = true;
+    const body = JSON.stringify({ streams: [stream], dryRun, force: force.checked });
+    act.disabled = preview.disabled = force.disabled = true;
     text(problem, '');
     try {
       const { note } = await fetchJson('api/actions/delete-aggregates', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
@@ -35,7 +36,7 @@ function askToDelete(stream) {
     } catch (error) {
       text(problem, error.message);
     }
-    preview.disabled = hasStarted;
+    preview.disabled = force.disabled = hasStarted;
   }
 
   openDialog('delete-aggregates', dialog);

@@ -1,6 +1,6 @@
 import { openDialog, possibleActions } from './actions.js';
 import { el, fetchJson, text } from './dom.js';
-import { followRemoval } from './removals.js';
+import { followRemoval, forceChoice } from './removals.js';
 import { ofTenant } from './tenant.js';
 
 /** `path` or `path=replacement`, one on each line. */
@@ -14,6 +14,7 @@ function askToRedact(stream, version) {
   const fields = el('textarea', { rows: 2, 'aria-label': 'Fields', placeholder: 'cardNumber\namount=0' });
   const reason = el('input', { type: 'text', 'aria-label': 'Reason' });
   const doubtful = el('input', { type: 'checkbox', 'aria-label': 'Include doubtful matches' });
+  const { force, label } = forceChoice();
   const report = el('pre', { 'aria-label': 'Dry run' }), status = el('p', { role: 'status' }), problem = el('p.bad', { role: 'alert' });
   const preview = el('button.main', { type: 'button', click: () => send(true) }, 'Dry run');
   const act = el('button.danger', { type: 'button', disabled: true, click: () => send(false) }, 'Redact');
@@ -23,7 +24,7 @@ function askToRedact(stream, version) {
     el('p', null, 'The old values are permanently removed from the book. The action is recorded with your name and the reason.'),
     el('label', null, 'Fields, one on each line', fields), el('label', null, 'Reason', reason),
     el('label.check', null, doubtful, 'Also replace the matches that the dry run lists as doubtful'),
-    report, status, problem, el('div.acts', null, preview, act, cancel));
+    label, report, status, problem, el('div.acts', null, preview, act, cancel));
   let hasStarted = false;
 
   function close() {
@@ -35,8 +36,9 @@ function askToRedact(stream, version) {
     const body = JSON.stringify({
       stream, versions: [version], fields: fieldsOf(fields.value), reason: reason.value, dryRun, includeDoubtful: doubtful.checked,
       excludeDoubtful: !doubtful.checked, // the button is enabled only after the dry run has listed them
+      force: force.checked,
     });
-    act.disabled = preview.disabled = fields.disabled = reason.disabled = doubtful.disabled = true;
+    act.disabled = preview.disabled = fields.disabled = reason.disabled = doubtful.disabled = force.disabled = true;
     text(problem, '');
     try {
       const { note } = await fetchJson('api/actions/redact', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body });
@@ -50,7 +52,7 @@ function askToRedact(stream, version) {
     } catch (error) {
       text(problem, error.message);
     }
-    preview.disabled = fields.disabled = reason.disabled = doubtful.disabled = hasStarted;
+    preview.disabled = fields.disabled = reason.disabled = doubtful.disabled = force.disabled = hasStarted;
   }
 
   openDialog('redact', dialog);

@@ -1,6 +1,7 @@
 import { ask, possibleActions } from './actions.js';
 import { each, el, plural, text, when } from './dom.js';
 import { listTenants } from './notice.js';
+import { forceChoice } from './removals.js';
 
 /** A listing asks every partition, so it is repeated less often while nothing is in progress. */
 const interval = 10_000;
@@ -17,12 +18,13 @@ const askToResume = (tenant, refresh) => ask({
 
 function askToDelete(tenant, refresh) {
   const typed = el('input', { 'aria-label': 'Name of the tenant', placeholder: 'Type its name to confirm', autocomplete: 'off', autocapitalize: 'off' });
+  const { force, label } = forceChoice();
   ask({
-    name: 'delete-tenant', isDanger: true, button: 'Delete', title: `Delete ${tenant}?`, choice: el('p', null, typed), refresh,
+    name: 'delete-tenant', isDanger: true, button: 'Delete', title: `Delete ${tenant}?`, choice: el('div', null, el('p', null, typed), label), refresh,
     about: 'All its events, documents, timers, dead letters and keys are permanently deleted, and its name can never be used again.',
     body() {
       if (typed.value !== tenant) throw new Error(`Type ${tenant} to confirm. Nothing was deleted.`);
-      return { tenant };
+      return { tenant, force: force.checked };
     },
   });
 }

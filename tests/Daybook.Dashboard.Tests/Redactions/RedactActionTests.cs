@@ -111,11 +111,13 @@ public sealed class RedactActionTests(SharedBrowser shared) : IClassFixture<Shar
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Dry run" }).ClickAsync();
         await Expect(dialog.Locator("pre")).ToContainTextAsync("order/42, version 3: /note");
         Assert.Contains(Card, await BodyAsync(shop.Book), StringComparison.Ordinal);
-        await dialog.GetByRole(AriaRole.Checkbox).CheckAsync();
+        await dialog.GetByLabel("Include doubtful matches").CheckAsync();
+        await dialog.GetByRole(AriaRole.Checkbox, new() { Name = "Force" }).CheckAsync();
         await Expect(redact).ToBeDisabledAsync();
         var sent = await page.RunAndWaitForRequestAsync(
             () => dialog.GetByRole(AriaRole.Button, new() { Name = "Dry run" }).ClickAsync(), "**/actions/redact");
         Assert.Contains("\"includeDoubtful\":true", sent.PostData, StringComparison.Ordinal);
+        Assert.Contains("\"force\":true", sent.PostData, StringComparison.Ordinal);
         await redact.ClickAsync();
         await Expect(dialog.GetByRole(AriaRole.Status)).ToContainTextAsync("The redaction is complete", new() { Timeout = 60_000 });
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Close" }).ClickAsync();
