@@ -59,9 +59,12 @@ public readonly record struct ProjectedEvent(object Body, RecordedEvent Recorded
     /// <summary>Keys with these prefixes look like a tenant's, but are ordinary keys in this book; null for none.</summary>
     internal IReadOnlyList<string>? AllowedPrefixes { get; init; }
 
-    /// <summary>Whether it is a notice that the consumer may not know. If the consumer fails at it, it is passed over.</summary>
+    /// <summary>Whether it is a notice that the consumer may not know.</summary>
     internal bool IsTentative { get; init; }
 
     /// <summary>Whether it is the deletion of a tenant that the code of a document projection handles.</summary>
     internal bool IsHandledDeletion { get; init; }
+
+    /// <summary>Whether it changes when another subject than its stream is forgotten.</summary>
+    internal bool HasOtherSubject { get; init; }
 }

@@ -48,6 +48,7 @@ internal static class SqliteBuilds
         new SqliteCheckpoints(version, database).Remove(session, version.Version);
         new SqlitePositions(version, database).Remove(session, version.Version);
         SqliteRemovals.Remove(session, version);
+        SqliteOrigins.Remove(session, version);
     }
 
     private static List<string> LeftTables(SqliteSession session, ProjectionId version, SqliteWriter? running) =>

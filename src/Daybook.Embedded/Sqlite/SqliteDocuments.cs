@@ -27,6 +27,7 @@ internal sealed class SqliteDocuments<TDocument>
     private readonly string _upsert;
     private readonly string _delete;
     private ArrayBufferWriter<byte> _buffer = new();
+    private volatile KeyOrigins _origins = KeyOrigins.None;
     private int _events;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: JSON loses a member of the documents.</exception>
@@ -37,6 +38,7 @@ internal sealed class SqliteDocuments<TDocument>
         _code = code;
         _form = new DocumentForm<TDocument>(options.Json);
         _fold = new DocumentFold<TDocument>(projection, code, _form);
+        ((IOriginFold)_fold).Origins = () => _origins;
         Shapes = new(projection, _form.RecordedShapes, _form.ChangesSince);
         _table = SqliteSchema.TableOf(projection);
         _select = $"SELECT document, checksum FROM {_table} WHERE key = ?1";
@@ -54,6 +56,15 @@ internal sealed class SqliteDocuments<TDocument>
     internal SqliteShapes Shapes { get; }
 
     internal DocumentWeight Weight { get; } = new();
+
+    /// <summary>Whether a batch has added origins since they were read. They count only once they are known to be committed.</summary>
+    internal bool HasNewOrigins { get; private set; }
+
+    internal void ReadOrigins(SqliteSession session)
+    {
+        _origins = SqliteOrigins.Read(session, _projection);
+        HasNewOrigins = false;
+    }
 
     internal bool Concerns(ProjectedEvent projected) => _fold.Concerns(projected);
 
@@ -99,6 +110,9 @@ internal sealed class SqliteDocuments<TDocument>
         Write(session, _fold.HasLookups ? FoldInSteps(session) : _fold.IsWide ? FoldOneByOne(session) : _folded);
         foreach (var prefix in _fold.DeletedPrefixes)
             SqliteTenants.DeleteDocuments(session, _table, prefix);
+        var origins = ((IOriginFold)_fold).NewOrigins;
+        HasNewOrigins |= origins.Count > 0;
+        SqliteOrigins.Add(session, _projection, origins);
     }
 
     internal Refold NewRefold(DocumentReplacer<TDocument> replace) => new DocumentRefold<TDocument>(_projection, _code, _form, replace);
@@ -106,8 +120,9 @@ internal sealed class SqliteDocuments<TDocument>
     /// <summary>Writes the documents of a range that differ from the stored ones, and deletes the others.</summary>
     internal void Replace(SqliteSession session, DocumentRange<TDocument> range)
     {
-        var keys = session[$"SELECT key FROM {_table} WHERE key >= coalesce(?1, '') AND (?2 IS NULL OR key < ?2)"]
-            .Bind(1, range.From).BindOrNull(2, range.Before).Texts();
+        var keys = range.Keys?.ToList()
+            ?? session[$"SELECT key FROM {_table} WHERE key >= coalesce(?1, '') AND (?2 IS NULL OR key < ?2)"]
+                .Bind(1, range.From).BindOrNull(2, range.Before).Texts();
         try
         {
             Write(session, Differences(session, range, keys));
@@ -175,20 +190,25 @@ internal sealed class SqliteDocuments<TDocument>
     /// <summary>Each change must find its stored document loaded.</summary>
     private void Write(SqliteSession session, IEnumerable<(string Key, byte[]? Json)> changes)
     {
-        var (documents, sum) = (0L, 0L);
+        var documents = 0L;
+        var sum = 0L;
         var indexes = LiveIndexes(session);
         foreach (var (key, json) in changes)
         {
             var existed = _stored.TryGetValue(key, out var stored);
             if (existed)
-                (documents, sum) = (documents - 1, sum - stored.Checksum);
+            {
+                documents--;
+                sum -= stored.Checksum;
+            }
             if (json is not null)
             {
                 var checksum = SqliteChecksum.Of(key, json);
                 session[_upsert].Bind(1, key).Bind(2, json).Bind(3, checksum).Run();
                 if (indexes.Length > 0)
                     Index(session, key, json, indexes);
-                (documents, sum) = (documents + 1, sum + checksum);
+                documents++;
+                sum += checksum;
             }
             else if (existed)
                 session[_delete].Bind(1, key).Run();

@@ -4,7 +4,7 @@ using Daybook.Scheduling;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>One version of a projection in SQLite.</summary>
-internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter, IRefoldWriter
+internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter, IRefoldWriter, IOriginWriter
     where TDocument : class
 {
     private readonly Scheduler _scheduler;
@@ -42,6 +42,7 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter, IRefoldW
                 SqliteSchema.CreateTable(scope.Session, Projection);
                 SqliteContents.Check(scope.Session, Projection, Database.Path);
                 Documents.Shapes.Admit(scope.Session);
+                Documents.ReadOrigins(scope.Session);
                 return (Checkpoints.Claim(scope.Session, partition, epoch), Indexer.Start(scope.Session));
             },
             cancellationToken).ConfigureAwait(false);
@@ -75,6 +76,13 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter, IRefoldW
 
     public Refold NewRefold() => Documents.NewRefold(ReplaceAsync);
 
+    public ValueTask StartOriginsAsync(CancellationToken cancellationToken) => Database.Writes.RunAsync(
+        scope => SqliteOrigins.Add(scope.Session, Projection, Checkpoints.HasStarted(scope.Session) ? [] : [KeyOrigins.Start]),
+        cancellationToken);
+
+    public ValueTask AddOriginsAsync(IReadOnlyCollection<string> entries, CancellationToken cancellationToken) =>
+        Database.Writes.RunAsync(scope => SqliteOrigins.Add(scope.Session, Projection, entries), cancellationToken);
+
     /// <summary>Makes the table for readers that come before the first start, and checks that they can read it.</summary>
     internal ValueTask CreateTableAsync(CancellationToken cancellationToken) =>
         Database.Writes.RunAsync(
@@ -97,6 +105,8 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter, IRefoldW
     {
         try
         {
+            if (Documents.HasNewOrigins)
+                await Database.Writes.RunAsync(scope => Documents.ReadOrigins(scope.Session), cancellationToken).ConfigureAwait(false);
             var stamp = await Database.Writes.RunAsync(scope => Select(scope, batches), cancellationToken).ConfigureAwait(false);
             Plan(batches);
             if (await Database.Writes.RunAsync(scope => TryLoad(scope, stamp), cancellationToken).ConfigureAwait(false))

@@ -7,7 +7,7 @@ namespace Daybook.Embedded.Sqlite;
 /// <summary>Refills the tables that a relational projection has created. All other writes to the file wait meanwhile.</summary>
 internal sealed class SqliteRefill(SqliteDatabase database, SqliteRelationalWriter writer, IRelationalProjection code) : Refill
 {
-    public override async ValueTask<string?> FindObstacleAsync(CancellationToken cancellationToken)
+    internal override async ValueTask<string?> FindObstacleAsync(CancellationToken cancellationToken)
     {
         var (tables, shared) = await database.Writes.RunAsync(
             scope => (writer.Tables(scope.Session), SqliteOwnTables.SharedBy(scope.Session, writer.Projection)), cancellationToken)
@@ -29,6 +29,14 @@ internal sealed class SqliteRefill(SqliteDatabase database, SqliteRelationalWrit
         Func<ReadModelProgress, Func<ProjectionBatch, ValueTask>, ValueTask> replay, CancellationToken cancellationToken)
     {
         await using var fresh = await CreateElsewhereAsync(cancellationToken).ConfigureAwait(false);
+        await CopyAsync(
+            fresh, session => replay(writer.Progress(session), batch => ApplyAsync(session.Connection, batch, cancellationToken)),
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Replaces the rows with those of another database, and does further work in the same transaction.</summary>
+    internal async ValueTask CopyAsync(SqliteConnection fresh, Func<SqliteSession, ValueTask> then, CancellationToken cancellationToken)
+    {
         await database.Writes.RunAloneAsync(
             async session =>
             {
@@ -36,7 +44,7 @@ internal sealed class SqliteRefill(SqliteDatabase database, SqliteRelationalWrit
                 var written = await WrittenByAsync(session, async () =>
                 {
                     Reset(session, fresh, [.. tables.Where(table => SqliteOwnTables.IsOrdinary(session, table))]);
-                    await replay(writer.Progress(session), batch => ApplyAsync(session, batch, cancellationToken)).ConfigureAwait(false);
+                    await then(session).ConfigureAwait(false);
                 }).ConfigureAwait(false);
                 written.ExceptWith(tables);
                 return written.Count == 0 ? true : throw OtherTables(written);
@@ -77,7 +85,6 @@ internal sealed class SqliteRefill(SqliteDatabase database, SqliteRelationalWrit
             CopyRows(fresh, session, table);
     }
 
-    /// <summary>Copies the rows with which a table is created.</summary>
     private static void CopyRows(SqliteConnection fresh, SqliteSession session, string table)
     {
         using var columns = new SqliteStatement(fresh.Handle!, "SELECT name FROM pragma_table_info(?1)");
@@ -85,22 +92,24 @@ internal sealed class SqliteRefill(SqliteDatabase database, SqliteRelationalWrit
         if (names.Length == 0)
             return;
         var quoted = SqliteOwnTables.Quoted(table);
-        using var rows = new SqliteStatement(fresh.Handle!,
-            $"SELECT {string.Join(" || ', ' || ", names.Select(name => $"quote({name})"))} FROM {quoted}");
-        foreach (var values in rows.Texts())
-            session.Execute($"INSERT INTO {quoted} ({string.Join(", ", names)}) VALUES ({values})");
+        var list = string.Join(", ", names);
+        using var rows = new SqliteStatement(fresh.Handle!, $"SELECT {list} FROM {quoted} NOT INDEXED");
+        using var insert = new SqliteStatement(
+            session.Handle, $"INSERT INTO {quoted} ({list}) VALUES ({string.Join(", ", names.Select(_ => "?"))})");
+        while (rows.Step())
+            insert.BindRow(rows).Run();
     }
 
-    private async ValueTask ApplyAsync(SqliteSession session, ProjectionBatch batch, CancellationToken cancellationToken)
+    internal async ValueTask ApplyAsync(SqliteConnection connection, ProjectionBatch batch, CancellationToken cancellationToken)
     {
         foreach (var part in batch.Parts())
-            await code.ApplyAsync(session.Connection, part, cancellationToken).ConfigureAwait(false);
+            await code.ApplyAsync(connection, part, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Creates the tables in a database in memory, which shows the rows that they begin with.</summary>
-    private async Task<SqliteConnection> CreateElsewhereAsync(CancellationToken cancellationToken)
+    /// <summary>Creates the tables in a temporary database. SQLite keeps that in memory until it outgrows its cache.</summary>
+    internal async Task<SqliteConnection> CreateElsewhereAsync(CancellationToken cancellationToken)
     {
-        var fresh = new SqliteConnection("Data Source=:memory:");
+        var fresh = new SqliteConnection("Data Source=");
         try
         {
             await fresh.OpenAsync(cancellationToken).ConfigureAwait(false);

@@ -34,7 +34,7 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
             },
             cancellationToken);
 
-    public Refold NewRefold() => new SqliteRefill(Database, this, code);
+    public Refold NewRefold() => new SqliteStagedRefill(Database, this, code, _turn);
 
     public override void CheckCode()
     {

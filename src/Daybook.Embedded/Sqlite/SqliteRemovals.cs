@@ -21,6 +21,7 @@ internal static class SqliteRemovals
         {
             Skipped = skipped,
             LastRemoval = Read(session, projection),
+            Origins = SqliteOrigins.Read(session, projection),
         };
     }
 

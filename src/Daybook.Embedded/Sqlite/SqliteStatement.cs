@@ -51,6 +51,27 @@ internal sealed class SqliteStatement : IDisposable
 
     internal SqliteStatement BindOrNull(int ordinal, byte[]? utf8) => utf8 is null ? BindNull(ordinal) : Bind(ordinal, utf8);
 
+    /// <summary>Binds the columns of another statement's current row, in their order.</summary>
+    internal SqliteStatement BindRow(SqliteStatement source)
+    {
+        for (var column = 0; column < raw.sqlite3_column_count(source._statement); column++)
+        {
+            var ordinal = column + 1;
+            var code = raw.sqlite3_column_type(source._statement, column) switch
+            {
+                raw.SQLITE_INTEGER => raw.sqlite3_bind_int64(_statement, ordinal, source.Int64(column)),
+                raw.SQLITE_FLOAT => raw.sqlite3_bind_double(_statement, ordinal, raw.sqlite3_column_double(source._statement, column)),
+                raw.SQLITE_TEXT when source.Utf8(column).IsEmpty => raw.sqlite3_bind_text(_statement, ordinal, ""),
+                raw.SQLITE_TEXT => raw.sqlite3_bind_text(_statement, ordinal, source.Utf8(column)),
+                raw.SQLITE_BLOB when source.Utf8(column).IsEmpty => raw.sqlite3_bind_zeroblob(_statement, ordinal, 0),
+                raw.SQLITE_BLOB => raw.sqlite3_bind_blob(_statement, ordinal, source.Utf8(column)),
+                _ => raw.sqlite3_bind_null(_statement, ordinal),
+            };
+            SqliteException.ThrowExceptionForRC(code, _database);
+        }
+        return this;
+    }
+
     /// <summary>Goes to the next row; false when there is none. The bindings stay.</summary>
     internal bool Step()
     {

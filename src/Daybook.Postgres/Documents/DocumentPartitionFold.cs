@@ -75,8 +75,11 @@ internal sealed class DocumentPartitionFold<TDocument>(DocumentTarget<TDocument>
         return ValueTask.CompletedTask;
     }
 
-    public IEnumerable<NpgsqlBatchCommand> Writes() =>
-        (IsWide ? [] : WritesOf(Ordered(), _events)).Concat(fold.DeletedPrefixes.SelectMany(target.DeletesOf));
+    public IEnumerable<NpgsqlBatchCommand> Writes()
+    {
+        var writes = (IsWide ? [] : WritesOf(Ordered(), _events)).Concat(fold.DeletedPrefixes.SelectMany(target.DeletesOf));
+        return ((IOriginFold)fold).NewOrigins is { Count: > 0 } origins ? writes.Append(target.Origins!.Add(origins)) : writes;
+    }
 
     public ValueTask<bool> TryReadWrittenAsync(NpgsqlDataReader result) => _cached?.TryReadAsync(result) ?? new(false);
 

@@ -25,15 +25,21 @@ internal sealed class DocumentReplacement<TDocument>(PostgresDatabase database, 
             },
             token, target.Build.Projection.Name).ConfigureAwait(false);
 
+    private Task<int> DeleteAsync(NpgsqlConnection connection, DocumentRange<TDocument> range, CancellationToken token) =>
+        range.Keys is { } keys
+            ? connection.ExecuteAsync(
+                $"delete from {target.Table} where key = any($1)", token, (object)keys.Except(range.Documents.Keys).ToArray())
+            : connection.ExecuteAsync(
+                $"""
+                delete from {target.Table} t
+                where key >= $1 and ($2 = '' or key < $2) and not exists (select from unnest($3) as n (key) where n.key = t.key)
+                """,
+                token, range.From, range.Before ?? "", range.Documents.Keys.ToArray());
+
     /// <summary>Documents are compared as text, because <c>jsonb</c> takes 1.0 and 1.00 for equal.</summary>
     private async Task WriteAsync(NpgsqlConnection connection, DocumentRange<TDocument> range, CancellationToken token)
     {
-        await connection.ExecuteAsync(
-            $"""
-            delete from {target.Table} t
-            where key >= $1 and ($2 = '' or key < $2) and not exists (select from unnest($3) as n (key) where n.key = t.key)
-            """,
-            token, range.From, range.Before ?? "", range.Documents.Keys.ToArray()).ConfigureAwait(false);
+        await DeleteAsync(connection, range, token).ConfigureAwait(false);
         var buffer = new ArrayBufferWriter<byte>();
         foreach (var some in range.Documents.Chunk(DocumentsPerStatement))
         {

@@ -16,6 +16,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
     private readonly IDocumentProjection<TDocument> _code;
     private readonly DocumentForm<TDocument> _form;
     private readonly JsonbDocuments _jsonb;
+    private readonly Func<KeyOrigins> _knownOrigins;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property chosen for an index cannot be
     /// indexed.</exception>
@@ -33,6 +34,8 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
             "on conflict (key) do update set document = excluded.document";
         UpsertForCache = CachedRows<TDocument>.Reporting(Upsert, build);
         UpdateCached = CachedRows<TDocument>.UpdateSql(Table, build);
+        Origins = build.IsShadow ? null : new StoredOrigins(build, database.Schema);
+        _knownOrigins = () => Origins?.Known ?? KeyOrigins.None;
         Indexes = PostgresIndex.Of(code, Json, build.Projection);
     }
 
@@ -50,6 +53,8 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
     public int? FormerVersion => (_code as IComputedProjection)?.FormerVersion;
 
     public string Table { get; }
+
+    public StoredOrigins? Origins { get; }
 
     public IReadOnlyList<PostgresIndex> Indexes { get; }
 
@@ -99,7 +104,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
     public Refold NewRefold(PostgresDatabase database) =>
         new DocumentRefold<TDocument>(Build.Projection, _code, _form, new DocumentReplacement<TDocument>(database, this).RunAsync)
         {
-            IfLarge = new BuildRebuild(database, Build),
+            Fallback = new BuildRebuild(database, Build),
         };
 
     public IProjectionTarget Of(BuildKey other) => new DocumentTarget<TDocument>(_database, other, _code);
@@ -137,10 +142,15 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
     }
 
     /// <summary>A document of a sample may look up any other, so such a projection is folded whole.</summary>
-    private DocumentFold<TDocument> Fold() => new(Build.Projection,
-        Build.Sample is { } percent and < 100 && _code is not ILookupProjection<TDocument>
+    private DocumentFold<TDocument> Fold()
+    {
+        var code = Build.Sample is { } percent and < 100 && _code is not ILookupProjection<TDocument>
             ? new SampledProjection<TDocument>(_code, percent)
-            : _code, _form);
+            : _code;
+        var fold = new DocumentFold<TDocument>(Build.Projection, code, _form);
+        ((IOriginFold)fold).Origins = _knownOrigins;
+        return fold;
+    }
 
     private DaybookException BadDocument(string key, Exception? error) =>
         PostgresErrors.BadDocument(_database, Table, key, typeof(TDocument), error);

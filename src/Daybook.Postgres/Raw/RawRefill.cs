@@ -10,7 +10,7 @@ internal sealed class RawRefill(PostgresDatabase database, BuildKey build, IRela
 {
     private readonly RawTables _tables = new(database.Schema);
 
-    public override ValueTask<string?> FindObstacleAsync(CancellationToken cancellationToken) =>
+    internal override ValueTask<string?> FindObstacleAsync(CancellationToken cancellationToken) =>
         database.InTransactionAsync(isDurable: false, connection => FindObstacleAsync(connection, cancellationToken), cancellationToken);
 
     public override async ValueTask RunAsync(

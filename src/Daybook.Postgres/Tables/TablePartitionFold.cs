@@ -10,6 +10,8 @@ namespace Daybook.Postgres.Tables;
 internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableProjection<TRow> code) : IPartitionFold
     where TRow : class
 {
+    private const int BytesPerRow = 160;
+
     private readonly Dictionary<RowKey, PendingRow> _last = [];
     private readonly List<PendingRow> _rows = [];
     private readonly int[] _keys = [.. target.Columns.Index().Where(c => c.Item.IsKey).Select(c => c.Index)];
@@ -19,9 +21,23 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
     private JournalOffset _apartUpTo;
     private bool _apart;
 
+    /// <summary>Whether the table will be empty before the writes. All changes of a row then merge into one.</summary>
+    internal bool StartsEmpty { get; init; }
+
+    /// <summary>An estimate of the memory that the rows take.</summary>
+    internal long Bytes => _rows.Count == 0 ? 0 : _rows.Count * (BytesPerRow + (2L * _rows[^1].Size));
+
     public void Plan(ProjectionBatch batch, JournalOffset from)
     {
-        (_planned, _apart) = (batch.Next, batch.First < _apartUpTo);
+        _planned = batch.Next;
+        _apart = batch.First < _apartUpTo;
+        Merge(batch, from);
+        target.Weight.Note(batch.Events.Count, _rows.Select(static row => row.Size));
+    }
+
+    /// <summary>Adds the changes of the events from an offset on.</summary>
+    internal void Merge(ProjectionBatch batch, JournalOffset from)
+    {
         foreach (var projected in batch.Events)
         {
             if (projected.Recorded.Position.Offset < from)
@@ -38,7 +54,6 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
                 throw PoisonEventException.UnlessOutage(target.Build.Projection.Name, projected.Recorded, error);
             }
         }
-        target.Weight.Note(batch.Events.Count, _rows.Select(static row => row.Size));
     }
 
     public NpgsqlBatchCommand? Load() => _rows.Count + _deleted.Count > 0 ? target.Owners.Measure() : null;
@@ -109,6 +124,11 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
             throw Bad($"the kind of change {change.Kind} is unknown");
         object?[] values = [.. target.Columns.Select(c => c.IsKey || change.Kind != RowChangeKind.Delete ? c.ValueOf(change.Row) : null)];
         var key = new RowKey(Array.ConvertAll(_keys, i => values[i]!));
+        if (StartsEmpty && !_last.ContainsKey(key))
+        {
+            var absent = default(RowOwner).After(RowChangeKind.Delete, tenant);
+            _rows.Add(_last[key] = new PendingRow(target.Columns, key, 0, RowChangeKind.Delete, values, by) { Owner = absent });
+        }
         var owner = (_last.TryGetValue(key, out var row) ? row.Owner : default).After(change.Kind, tenant);
         if (row is null || _apart || !row.TryChange(change.Kind, values, by))
             _rows.Add(row = _last[key] = new PendingRow(target.Columns, key, row is null ? 0 : row.Round + 1, change.Kind, values, by));

@@ -64,7 +64,8 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
                 .ConfigureAwait(false);
     }
 
-    public Refold NewRefold(PostgresDatabase database) => new BuildRebuild(database, Build);
+    public Refold NewRefold(PostgresDatabase database) =>
+        new TableRefold<TRow>(database, this, _code) { Fallback = new BuildRebuild(database, Build) };
 
     public IProjectionTarget Of(BuildKey other) => new TableTarget<TRow>(_database, other, _code);
 

@@ -100,6 +100,9 @@ internal interface IProjectionTarget
     /// <inheritdoc cref="IGroupedWriter.Ignores"/>
     bool Ignores(ProjectedEvent projected) => false;
 
+    /// <summary>Null unless it has documents that a removal refolds.</summary>
+    StoredOrigins? Origins => null;
+
     /// <summary>A fold for one partition.</summary>
     IPartitionFold NewFold();
 

@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
+using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;
 
 namespace Daybook.Postgres.Writing;
 
 /// <summary>Writes one build of a projection of any kind: its claims, its batches, and its tables.</summary>
-internal sealed class PostgresProjectionWriter : IAtomicWriter, IRefoldWriter, ICheckedWriter, IGroupedWriter, IBulkClaims
+internal sealed class PostgresProjectionWriter : IAtomicWriter, IRefoldWriter, ICheckedWriter, IGroupedWriter, IBulkClaims, IOriginWriter
 {
     /// <summary>A larger batch gains nothing from sharing, and would delay the others.</summary>
     private const int MostSharedEvents = 2048;
@@ -146,6 +147,12 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IRefoldWriter, I
         var work = Work(batch.Partition);
         using var turn = await work.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         _documents = atomic?.Documents ?? _documents;
+        if (_target.Origins is { IsOutdated: true } origins)
+        {
+            await _database.InTransactionAsync(
+                isDurable: false, connection => origins.RefreshAsync(connection, cancellationToken), cancellationToken, Projection.Name)
+                .ConfigureAwait(false);
+        }
         try
         {
             if (gathered is not null
@@ -199,14 +206,39 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, IRefoldWriter, I
             },
             cancellationToken).ConfigureAwait(false);
 
+    public async ValueTask StartOriginsAsync(CancellationToken cancellationToken)
+    {
+        if (_target.Origins is not { } origins)
+            return;
+        await InTransactionAsync(
+            async connection =>
+            {
+                await EnsureKnownAsync(connection, cancellationToken).ConfigureAwait(false);
+                return await origins.StartAsync(connection, cancellationToken).ConfigureAwait(false);
+            },
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask AddOriginsAsync(IReadOnlyCollection<string> entries, CancellationToken cancellationToken) =>
+        await InTransactionAsync(
+            async connection =>
+            {
+                await connection.ExecuteAsync(_target.Origins!.Add(entries), cancellationToken).ConfigureAwait(false);
+                return true;
+            },
+            cancellationToken).ConfigureAwait(false);
+
     public Refold NewRefold() => _target.NewRefold(_database);
 
     private async Task<JournalOffset> ClaimAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken)
     {
         await EnsureKnownAsync(connection, cancellationToken).ConfigureAwait(false);
-        return await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false)
+        var next = await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false)
             ?? throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
+        if (_target.Origins is { } origins)
+            await origins.RefreshAsync(connection, cancellationToken).ConfigureAwait(false);
+        return next;
     }
 
     private async Task<(JournalOffset[], int[])> ClaimAllAsync(

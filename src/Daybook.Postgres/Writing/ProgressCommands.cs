@@ -25,6 +25,7 @@ internal sealed class ProgressCommands(BuildKey build, SchemaName schema)
             Skipped = await connection.QueryAsync($"select stream, stream_version from {schema}.skips where {Row}",
                 row => (new StreamId(row.GetString(0)), new StreamVersion(row.GetInt64(1))), token, _key).ConfigureAwait(false),
             LastRemoval = await LastRemovalAsync(connection, token).ConfigureAwait(false),
+            Origins = await new StoredOrigins(build, schema).ReadAsync(connection, token).ConfigureAwait(false),
         };
     }
 

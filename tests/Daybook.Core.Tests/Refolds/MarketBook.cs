@@ -1,6 +1,7 @@
 using Daybook.Core.Features;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Upgrading;
+using Daybook.Ledgers;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Subjects;
@@ -18,6 +19,9 @@ internal sealed class MarketBook
     public IProjectionSink Sink { get; set; } = new MemoryProjections();
 
     public int Partitions { get; init; } = 4;
+
+    /// <summary>Replaces the usual store.</summary>
+    public ILedgerStore? Ledgers { get; init; }
 
     /// <summary>Sells for 10, 20 and so on at one stall, as <c>sale/1</c>, <c>sale/2</c> and so on.</summary>
     public static async Task SellAsync(Book book, params string[] notes)
@@ -39,6 +43,8 @@ internal sealed class MarketBook
         var builder = _stores.Builder().UseSubjectKeys(_keys).UseProjectionSink(_ => new(Sink))
             .Configure(options => options.Partitions = Partitions)
             .WithRetention(policies => policies.Category<Meter>(Retention.For(TimeSpan.FromDays(30))));
+        if (Ledgers is { } ledgers)
+            builder.UseLedgers(_ => new(ledgers));
         return release(builder).OpenAsync(time: _time);
     }
 

@@ -1,41 +1,76 @@
 using Daybook.Core.Tests.Engine;
-using Daybook.Projections;
+using Daybook.Core.Tests.Streams;
+using Daybook.Servers;
 using Daybook.Testing;
+using Xunit.Abstractions;
 
 namespace Daybook.Core.Tests.Refolds;
 
-/// <summary>Removals that are ordered together share their refolds.</summary>
-public sealed class RefoldCostTests
+/// <summary>Counts the entries that removals read, beyond those that they read in a book without projections.</summary>
+[Slow]
+public sealed class RefoldCostTests(ITestOutputHelper output)
 {
-    private const int Buyers = 30;
-
-    [Fact]
-    public async Task Many_erasures_at_once_apply_the_events_again_only_a_few_times()
+    [Theory, InlineData("forgetting"), InlineData("redaction"), InlineData("deletion")]
+    public async Task Documents_of_one_stream_each_cost_the_same_in_a_book_ten_times_as_large(string kind)
     {
-        await using var book = await new MarketBook { Partitions = 2 }.OpenWithAsync(builder => builder.AddProjection<Counted, Mentions>());
-        for (var number = 0; number < Buyers; number++)
-            await book.Send(new Sell($"{number}", $"b{number}", $"b{number}@example.org", "fish", "note", 1));
-        await book.WaitUntilSettledAsync();
+        const int Noise = 6;
 
-        await Task.WhenAll(Enumerable.Range(0, Buyers).Select(number => book.PersonalData.ForgetAsync(new($"buyer/b{number}")).AsTask()));
+        var small = await ExtraReadsAsync(buyers: 60, builder => builder.AddProjection<TrailsByCommand, Trail>(), RemoveAsync);
+        var large = await ExtraReadsAsync(buyers: 600, builder => builder.AddProjection<TrailsByCommand, Trail>(), RemoveAsync);
 
-        Assert.Equal(new Mentions(Buyers), Assert.Single(await book.ReadModel<Mentions>().QueryAsync().ToListAsync()).Value);
-        Assert.InRange((Counted.Applied / Buyers) - 1, 1, Buyers / 5);
+        Assert.True(large <= (1.5 * Math.Max(0, small)) + Noise, $"{small} entries, then {large}");
+
+        async Task RemoveAsync(Book book)
+        {
+            if (kind == "forgetting")
+                await book.PersonalData.ForgetAsync(new("buyer/b7"));
+            else if (kind == "redaction")
+                await book.Admin.RedactAsync(new RedactionRequest(new("buyer/b7"), [1], [new("name")], "Ticket"));
+            else
+                await book.Admin.DeleteAggregatesAsync([new("buyer/b7")]);
+        }
     }
 
-    [Projection("counted")]
-    public sealed class Counted : IDocumentProjection<Mentions>
+    [Fact]
+    public async Task Twenty_projections_and_a_hundred_removals_take_one_scan()
     {
-        private static int s_applied;
+        const int Buyers = 600;
 
-        public static int Applied => Volatile.Read(ref s_applied);
+        var one = await ExtraReadsAsync(Buyers, builder => NameCounts.Add(builder, 1), book => ForgetAsync(book, 1));
+        var many = await ExtraReadsAsync(Buyers, builder => NameCounts.Add(builder, 20), book => ForgetAsync(book, 100));
 
-        public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Sold sold ? [sold.Email ?? "nobody"] : [];
+        Assert.InRange(one, Buyers / 2, 2 * Buyers);
+        Assert.InRange(many, 0, 1.5 * one);
 
-        public Mentions? Apply(string key, Mentions? document, ProjectedEvent projected)
+        static Task ForgetAsync(Book book, int count) =>
+            Task.WhenAll(Enumerable.Range(0, count).Select(number => book.PersonalData.ForgetAsync(new($"buyer/b{number}")).AsTask()));
+    }
+
+    private async Task<double> ExtraReadsAsync(int buyers, Func<DaybookBuilder, DaybookBuilder> projections, Func<Book, Task> remove)
+    {
+        var without = await ReadsAsync(buyers, builder => builder, remove);
+        var with = await ReadsAsync(buyers, projections, remove);
+        output.WriteLine($"{buyers} buyers: {with} entries with projections, {without} without");
+        return with - without;
+    }
+
+    private static async Task<int> ReadsAsync(int buyers, Func<DaybookBuilder, DaybookBuilder> projections, Func<Book, Task> remove)
+    {
+        var ledgers = new CountingStore();
+        var market = new MarketBook { Partitions = 2, Ledgers = ledgers };
+        await using (var first = await market.OpenWithAsync(projections))
         {
-            Interlocked.Increment(ref s_applied);
-            return new((document?.Count ?? 0) + 1);
+            for (var number = 0; number < buyers; number++)
+                await first.Send(new Join($"b{number}", $"Name {number}"));
+            await first.WaitUntilSettledAsync();
         }
+        await using var book = await market.OpenWithAsync(projections);
+        await book.WaitUntilSettledAsync();
+        await book.IdleAsync();
+        var before = ledgers.Read;
+
+        await remove(book);
+
+        return ledgers.Read - before;
     }
 }

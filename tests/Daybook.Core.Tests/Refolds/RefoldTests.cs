@@ -21,7 +21,7 @@ public sealed class RefoldTests
     private readonly MarketBook _market = new();
 
     [Fact]
-    public async Task Removal_that_would_lose_expired_events_is_refused_unless_it_is_forced()
+    public async Task Removal_that_would_lose_expired_events_is_refused_and_a_forced_one_fails_the_reads()
     {
         await using var book = await ExpiredAsync(builder => builder.AddProjection<Everything, Usage>());
 
@@ -36,7 +36,12 @@ public sealed class RefoldTests
         var report = await book.Admin.DeleteAggregatesAsync(s_second, s_force);
 
         Assert.Contains(report.Unreachable, each => each.Contains("'everything'", StringComparison.Ordinal));
-        Assert.Equal(new Usage(7 + 60), await book.ReadModel<Usage>().GetAsync("all"));
+        await ExpectMissedAsync(book.ReadModel<Usage>(), "Handles = HandledRemovals.AggregateDeletion");
+        await book.DisposeAsync();
+        await using (var restarted = await _market.OpenWithAsync(builder => builder.AddProjection<Everything, Usage>()))
+            await ExpectMissedAsync(restarted.ReadModel<Usage>(), "Handles = HandledRemovals.AggregateDeletion");
+        await using var declared = await _market.OpenWithAsync(builder => builder.AddProjection<EverythingHandled, Usage>());
+        Assert.Equal(new Usage(7 + 60), await declared.ReadModel<Usage>().GetAsync("all"));
     }
 
     [Fact]
@@ -75,6 +80,7 @@ public sealed class RefoldTests
 
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await book.Admin.DeleteAggregatesAsync(s_second));
         var report = await book.Admin.DeleteAggregatesAsync(s_second, s_force);
+        await ExpectMissedAsync(book.ReadModel<StallLog>(), "maintenance");
         await book.Admin.ResumeConsumerAsync("stalls");
 
         Assert.Contains("'stalls'", refused.Message, StringComparison.Ordinal);
@@ -95,7 +101,7 @@ public sealed class RefoldTests
 
         await using var book = await _market.OpenWithAsync(builder => builder.AddProjection<Stalls, StallLog>());
 
-        await FollowsAsync(book);
+        Assert.Equal(s_withoutSecond, await book.ReadModel<StallLog>().GetAsync("fish"));
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -168,8 +174,31 @@ public sealed class RefoldTests
         Encoding.UTF8.GetString(RemovalNumbers.None
             .With([(new Guid(1, 0, 0, new byte[8]), ["deletion/sale"])], DateTimeOffset.UnixEpoch.AddSeconds(1)).ToBytes()));
 
-    private static Task FollowsAsync(Book book) =>
-        Wait.UntilAsync(async () => await book.ReadModel<StallLog>().GetAsync("fish") == s_withoutSecond, "it had followed");
+    private static async Task ExpectMissedAsync<T>(IReadModel<T> model, string remedy)
+        where T : class
+    {
+        foreach (var each in new[] { model, model.AllowStale() })
+        {
+            var error = await Assert.ThrowsAsync<DaybookException>(async () => await each.GetAsync("all"));
+            Assert.Contains("has missed a removal", error.Message, StringComparison.Ordinal);
+            Assert.Contains(remedy, error.Message, StringComparison.Ordinal);
+        }
+    }
+
+    private static Task FollowsAsync(Book book) => Wait.UntilAsync(
+        async () =>
+        {
+            try
+            {
+                Assert.Equal(s_withoutSecond, await book.ReadModel<StallLog>().GetAsync("fish"));
+                return true;
+            }
+            catch (DaybookException e) when (e.IsTransient)
+            {
+                return false;
+            }
+        },
+        "it had followed");
 
     private async Task<Book> ExpiredAsync(Func<DaybookBuilder, DaybookBuilder> projections)
     {
@@ -185,13 +214,16 @@ public sealed class RefoldTests
     }
 
     [Projection("everything")]
-    public sealed class Everything : IDocumentProjection<Usage>
+    public class Everything : IDocumentProjection<Usage>
     {
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Sold or Metered ? ["all"] : [];
 
         public Usage? Apply(string key, Usage? document, ProjectedEvent projected) =>
             new((document?.Units ?? 0) + (projected.Body is Sold sold ? sold.Amount : ((Metered)projected.Body).Units));
     }
+
+    [Projection("everything", Handles = HandledRemovals.AggregateDeletion)]
+    public sealed class EverythingHandled : Everything;
 
     [Projection("pretender", Handles = HandledRemovals.All)]
     public sealed class Pretender : IDocumentProjection<StallLog>

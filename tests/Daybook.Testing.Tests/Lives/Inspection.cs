@@ -158,8 +158,15 @@ internal sealed class Inspection(Life life)
         {
             if (IsHeldUp(documents.Key) || !await IsCompleteAsync(documents.Key) || life.Expected.AcceptedGaps.Contains(documents.Key))
                 continue;
-            foreach (var compare in documents)
-                await compare();
+            try
+            {
+                foreach (var compare in documents)
+                    await compare();
+            }
+            catch (DaybookException e) when (HasLostEvents && e.Message.Contains("has missed a removal", StringComparison.Ordinal))
+            {
+                // The operator has forced a removal past it.
+            }
         }
     }
 

@@ -28,6 +28,9 @@ public sealed record ReadModelProgress(IReadOnlyDictionary<PartitionId, JournalO
     /// <summary>The number of the last removal that the read model has followed; 0 if none was saved.</summary>
     public long LastRemoval { get; init; }
 
+    /// <summary>It covers at least the included events.</summary>
+    internal KeyOrigins Origins { get; init; } = KeyOrigins.None;
+
     /// <summary>Whether no record is applied.</summary>
     internal bool IsEmpty => Checkpoints.Values.All(static next => next.Value == 0);
 

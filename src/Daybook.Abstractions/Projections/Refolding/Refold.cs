@@ -7,17 +7,36 @@ public abstract class Refold
     {
     }
 
-    /// <summary>What replaces it for a read model that does not fit into memory; null to read the journals several times.</summary>
-    internal Rebuild? IfLarge { get; init; }
+    /// <summary>What replaces an <see cref="IScanRefold"/> that one scan cannot complete; null to read the journals several times.
+    /// </summary>
+    internal Refold? Fallback { get; init; }
+
+    /// <summary>Whether it may need a new build, which parks at expired events of any category.</summary>
+    internal virtual bool NeedsAllEvents => false;
+
+    /// <summary>Why it cannot run, as a clause; null if it can. It changes nothing.</summary>
+    internal virtual ValueTask<string?> FindObstacleAsync(CancellationToken cancellationToken) => default;
+}
+
+/// <summary>A refold that computes its result next to the read model. So it can share a scan with others, and queries continue.</summary>
+internal interface IScanRefold
+{
+    /// <summary>Whether the result will not cover the whole read model.</summary>
+    bool HasMore { get; }
+
+    /// <summary>Drops the result, and continues with the first or the next part of the read model.</summary>
+    void Begin(bool isFirst, long mostBytes);
+
+    ValueTask FoldAsync(ProjectionBatch batch, CancellationToken cancellationToken);
+
+    /// <summary>Holds the build's batches, and stores the result after <paramref name="finish"/> has folded the last events.</summary>
+    ValueTask ReplaceAsync(Func<ReadModelProgress, ValueTask> finish, CancellationToken cancellationToken);
 }
 
 /// <summary>Empties a projection's own tables and applies its events again, in one transaction. Readers see the old rows until it commits.
 /// </summary>
 internal abstract class Refill : Refold
 {
-    /// <summary>Why the tables cannot be emptied, as a clause; null if they can. It changes nothing.</summary>
-    public abstract ValueTask<string?> FindObstacleAsync(CancellationToken cancellationToken);
-
     /// <param name="replay">Gets the progress while no batch can be applied, and passes its events to the function.</param>
     /// <param name="cancellationToken">Rolls it back.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it writes to other tables. Nothing has changed.
@@ -36,6 +55,8 @@ internal abstract class Refill : Refold
 /// <summary>Fills another build of the read model, to which the sink then switches its readers.</summary>
 internal abstract class Rebuild : Refold
 {
+    internal override bool NeedsAllEvents => true;
+
     /// <summary>Orders a build unless one is being filled, and lets that skip the events that the current one has skipped.</summary>
     /// <returns>The number of the build that this call has ordered; null if there was one.</returns>
     public abstract ValueTask<int?> ContinueAsync(CancellationToken cancellationToken);

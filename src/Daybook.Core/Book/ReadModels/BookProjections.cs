@@ -38,8 +38,8 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Reaches the owners of the partitions. Set before the book starts.</summary>
     public IPartitionClient Owners { get; set; } = null!;
 
-    /// <summary>Has an action called before each claim of a read model that can be refolded. Call it before the book starts.</summary>
-    public void OnClaim(Action claiming) => own.Claiming = claiming;
+    /// <summary>Has a function called before each claim of a read model. Call it before the book starts.</summary>
+    public void OnClaim(ClaimListener claiming) => own.Claiming = claiming;
 
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);

@@ -21,6 +21,8 @@ internal sealed class BuildRequests(BookProjections projections, BookClosing clo
         var host = projections.SetOf(projection.Name).Host!;
         var stored = await closing.EndsAsync(
             (name, ending) => host.ReachAsync(name, target, ending), projection.Name, token).ConfigureAwait(false);
+        if (target.IsQuery && build.Context.Missed.TryGetValue(projection.Name, out var missed))
+            throw new DaybookException(ErrorCode.Unavailable, missed.Describe(build.Writer.Projection));
         return new(asked, stored);
     }
 

@@ -36,6 +36,8 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
 
     bool IEventDecoder.IsDeleted(RecordedEvent recorded) => models.Tenants.IsDeleted(recorded.Stream);
 
+    bool IEventDecoder.HasOtherSubject(RecordedEvent recorded) => models.Now.Codec.Transform.DependsOnOthers(recorded);
+
     int IEventDecoder.Erasures => models.Erasures;
 
     /// <summary>The engine's own events are in no tenant's stream.</summary>

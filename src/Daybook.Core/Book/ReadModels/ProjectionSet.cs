@@ -23,7 +23,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
     public ProjectionHost? Host => models.Opening.Value?.Host;
 
     /// <inheritdoc cref="ProjectionRunnerContext.Claiming"/>
-    public Action? Claiming { get; set; }
+    public ClaimListener? Claiming { get; set; }
 
     /// <summary>What they run on now, each with the end of its ownership.</summary>
     public IEnumerable<(IEventFeed Feed, CancellationToken Ownership)> Feeds =>
@@ -88,7 +88,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
         {
             var opened = await models.Opening.OpenedAsync().ConfigureAwait(false);
             opened.Identify(progress, models.Reactions);
-            opened.Host.Context.Claiming = () => Claiming?.Invoke();
+            opened.Host.Context.Claiming = (build, removals, token) => Claiming?.Invoke(build, removals, token) ?? default;
             await opened.EnterAsync(progress.Storage).ConfigureAwait(false);
             if (ReferenceEquals(_attached[attachment.Feed.Partition], attachment))
             {

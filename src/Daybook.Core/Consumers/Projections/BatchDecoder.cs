@@ -27,7 +27,11 @@ internal static class BatchDecoder
                 if (body is TenantDeleted notice && !decoder.Applies(notice))
                     continue;
                 var named = TenantEvents.WithTenant(recorded, body, new ReservedKeys(allowedPrefixes));
-                decoded.Events.Add(new ProjectedEvent(body, named) { AllowedPrefixes = allowedPrefixes });
+                decoded.Events.Add(new ProjectedEvent(body, named)
+                {
+                    AllowedPrefixes = allowedPrefixes,
+                    HasOtherSubject = decoder.HasOtherSubject(recorded),
+                });
             }
             catch (Exception error) when (error is not LoadNeededException) // a key was evicted, so the batch is read again
             {

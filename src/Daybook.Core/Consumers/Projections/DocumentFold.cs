@@ -99,6 +99,7 @@ public sealed partial class DocumentFold<TDocument>(
         _touches.EnsureCapacity(batch.Events.Count);
         _slots.EnsureCapacity(Math.Min(_lastSlots, batch.Events.Count));
         var added = new List<DocumentSlot<TDocument>>();
+        var origins = _origins();
         foreach (var projected in batch.Events)
         {
             if (projected.Recorded.Position.Offset < checkpoint)
@@ -108,10 +109,13 @@ public sealed partial class DocumentFold<TDocument>(
                 _deleted.Add(prefix);
             if (prefix is not null && !projected.IsHandledDeletion)
                 continue;
+            var firstTouch = _touches.Count;
             if (_unplanned is null)
                 PlanEvent(projected, added);
             else
                 _unplanned.Add(projected);
+            if (origins.AreKnown)
+                NoteOrigins(projected, firstTouch, origins);
         }
         return added;
     }
@@ -161,6 +165,7 @@ public sealed partial class DocumentFold<TDocument>(
         _lastSlots = _slots.Count > 0 ? _slots.Count : _lastSlots;
         _slots.Clear();
         _deleted.Clear();
+        _newOrigins?.Clear();
         _unplanned?.Clear();
         _eventsBySlot = null;
         _events.Clear();
@@ -176,7 +181,7 @@ public sealed partial class DocumentFold<TDocument>(
     {
         ArgumentNullException.ThrowIfNull(projection);
         ArgumentNullException.ThrowIfNull(projected.Recorded, nameof(projected));
-        return DeletedBy(projected) is not null
+        return DeletedBy(projected) is not null || AddsSubjects(projected, _origins())
             || (_separatesTenants ? LookupCall<TDocument>.Concerns(projection, projected) : projection.KeysOf(projected).Any());
     }
 

@@ -32,6 +32,9 @@ public interface IEventDecoder
     /// <summary>Whether an event belongs to a deleted tenant. That may have changed since it was decoded.</summary>
     internal bool IsDeleted(RecordedEvent recorded) => false;
 
+    /// <inheritdoc cref="ProjectedEvent.HasOtherSubject"/>
+    internal bool HasOtherSubject(RecordedEvent recorded) => false;
+
     /// <inheritdoc cref="CurrentModel.Erasures"/>
     internal int Erasures => 0;
 

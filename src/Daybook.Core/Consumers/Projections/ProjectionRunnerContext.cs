@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Jobs;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -56,8 +57,11 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Called when a sink has lost commits of a projection on a partition.</summary>
     internal Action<ProjectionId, PartitionId> RolledBack { get; set; } = static (_, _) => { };
 
-    /// <summary>Called before each claim of a read model that can be refolded. It may have missed a removal.</summary>
-    internal Action Claiming { get; set; } = static () => { };
+    /// <summary>Called before each claim of a read model, because it may have missed a removal.</summary>
+    internal ClaimListener Claiming { get; set; } = static (_, _, _) => default;
+
+    /// <summary>The read models that must not be read, by name.</summary>
+    internal ConcurrentDictionary<string, MissedRemoval> Missed { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind { get; private set; }

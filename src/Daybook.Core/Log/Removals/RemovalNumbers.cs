@@ -15,7 +15,7 @@ internal sealed record RemovalNumbers(long Last, IReadOnlyDictionary<string, lon
 {
     public const int NewestFormat = 1;
 
-    private const int MostOrders = 512;
+    public const int MostOrders = 512;
 
     private static readonly CheckRecords s_record = new($"{BookKeys.Features}/removal-numbers");
 

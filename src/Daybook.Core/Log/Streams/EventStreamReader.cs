@@ -41,6 +41,21 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         string stream, StreamView view, long from, long to, CancellationToken cancellationToken) =>
         ForwardsAsync(ChainOf(stream), view, from, to, cancellationToken);
 
+    /// <summary>The events from a version on, where a participant's have the position of their prepared record.</summary>
+    public async IAsyncEnumerable<RecordedEvent> ByCommandAsync(
+        string stream, StreamView view, long from, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var records = new RecordReader(journal) { MostBefore = 0 };
+        await foreach (var slice in ChainOf(stream).ForwardsAsync(Last(view), from, view.Version, cancellationToken).ConfigureAwait(false))
+        {
+            var offset = slice.PreparedAt is { } at
+                ? await records.OffsetOfAsync(at, cancellationToken).ConfigureAwait(false)
+                : slice.Offset;
+            foreach (var recorded in (slice with { Offset = offset }).Events(partition).Where(each => each.Version.Value >= from))
+                yield return recorded;
+        }
+    }
+
     /// <summary>
     /// The state after <paramref name="version"/> events, in the form in which states are kept; from the snapshot if it helps. A snapshot
     /// of another shape or fold, one of an unknown fold, and one that cannot be read are passed over while the events are there.

@@ -81,6 +81,10 @@ internal sealed class RecordReader(JournalReader journal)
         return record.IsClaim ? record.Claim.Claimants() : [];
     }
 
+    /// <summary>The offset of a record.</summary>
+    public async ValueTask<JournalOffset> OffsetOfAsync(Location at, CancellationToken cancellationToken) =>
+        OffsetOf(await EntryAsync(at, cancellationToken).ConfigureAwait(false), at);
+
     /// <summary>The entry that has a record.</summary>
     public async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)
     {
@@ -146,7 +150,7 @@ internal sealed class RecordReader(JournalReader journal)
         if (record.IsRemoved)
             return [];
         return previous.Length == 0 || previous.Length == record.Groups.Left
-            ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset, isLate ? at.Ledger : null, number)
+            ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset, isLate ? at.Ledger : null, number, at)
             : throw new DaybookException(ErrorCode.Corrupted,
                 $"The commit of transaction {record.Transaction} links {previous.Length} streams, but {record.Groups.Left} were prepared.");
     }
@@ -154,7 +158,7 @@ internal sealed class RecordReader(JournalReader journal)
     /// <summary>The events that a record stores, by stream.</summary>
     public static StreamSlice[] Slices(
         ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset, LedgerId? preparedIn = null,
-        SequenceNumber number = default)
+        SequenceNumber number = default, Location? preparedAt = null)
     {
         var groups = record.Groups;
         var metadata = record.Command.Metadata(isBranch: record.Step != TransactionStep.None, new(record.Transaction, preparedIn)
@@ -167,7 +171,7 @@ internal sealed class RecordReader(JournalReader journal)
             var group = groups.Next();
             var events = group.HasExpired ? default : body.Slice(group.EventsStart, group.Events.Length);
             slices[i] = new StreamSlice(RecordDecoder.StreamOf(group.Stream), group.FirstVersion, group.Count,
-                previous is [] ? group.Previous : previous[i], offset, metadata, events) { FirstIndex = count };
+                previous is [] ? group.Previous : previous[i], offset, metadata, events) { FirstIndex = count, PreparedAt = preparedAt };
             count += group.Count;
         }
         var ranks = groups.RanksOf(count);

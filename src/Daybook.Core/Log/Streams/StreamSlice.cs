@@ -26,6 +26,9 @@ internal sealed record StreamSlice(
     /// <summary>The <see cref="EventRanks"/> of the record; null if it has none.</summary>
     public int[]? Ranks { get; init; }
 
+    /// <summary>The prepared record that stores the events; null if the record at <see cref="Offset"/> does.</summary>
+    public Location? PreparedAt { get; init; }
+
     /// <summary>The record before this one.</summary>
     public StreamMark Before => new(Previous, FirstVersion - 1);
 

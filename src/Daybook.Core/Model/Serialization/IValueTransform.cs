@@ -37,6 +37,9 @@ internal interface IValueTransform
     /// <summary>Whether stored JSON is a transformed value, or has one inside.</summary>
     bool IsSealed(ReadOnlySpan<byte> json, bool orInside = false);
 
+    /// <summary>Whether a stored event is transformed on behalf of anything but its own stream.</summary>
+    bool DependsOnOthers(RecordedEvent recorded);
+
     /// <summary>A recorded outcome as its sender received it.</summary>
     ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken);
 

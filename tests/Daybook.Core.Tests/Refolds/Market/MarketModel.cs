@@ -99,3 +99,16 @@ public sealed class MeterUsage : IDocumentProjection<Usage>
     public Usage? Apply(string key, Usage? document, ProjectedEvent projected) =>
         new((document?.Units ?? 0) + ((Metered)projected.Body).Units);
 }
+
+public sealed record Receipt(string Lines);
+
+/// <summary>One document for each sale, under the name of its stream.</summary>
+[Projection("receipts", Categories = ["sale"])]
+public sealed class Receipts : IDocumentProjection<Receipt>
+{
+    public static string LineOf(Sold sold) => $"{sold.Email} {sold.Note};";
+
+    public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Sold ? [projected.Recorded.Stream.Value] : [];
+
+    public Receipt? Apply(string key, Receipt? document, ProjectedEvent projected) => new(document?.Lines + LineOf((Sold)projected.Body));
+}

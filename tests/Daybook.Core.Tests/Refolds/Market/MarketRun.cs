@@ -29,7 +29,7 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
 
     public static DaybookBuilder AddDocuments(DaybookBuilder builder) => builder.AddHandlers(typeof(MarketHandlers))
         .AddProjection<Stalls, StallLog>().AddProjection<MentionCounts, Mentions>().AddProjection<PreviousNotes, Previous>()
-        .AddProjection<MeterUsage, Usage>().AddReadModel<Meter>();
+        .AddProjection<MeterUsage, Usage>().AddProjection<Receipts, Receipt>().AddReadModel<Meter>();
 
     /// <summary>Takes the four kinds of removal in turns.</summary>
     public async Task RunAsync(int removals)
@@ -181,6 +181,10 @@ public sealed class MarketRun(int seed, Func<ValueTask<Book>> open)
             from word in new[] { each.Sold.Email ?? "nobody", each.Sold.Note }
             group each by (each.Tenant, Word: word) into same
             select (same.Key.Tenant, same.Key.Word, new Mentions(same.Count())));
+        await ExpectAsync(_book,
+            from each in _lines
+            group each.Sold by (each.Tenant, each.Sale) into sale
+            select (sale.Key.Tenant, $"sale/{sale.Key.Sale}", new Receipt(string.Concat(sale.Select(Receipts.LineOf)))));
         var previous = new Dictionary<(string Tenant, string Key), Previous>();
         foreach (var (tenant, sale, _, sold) in _lines.Where(each => each.Sold.Note != "pair"))
         {

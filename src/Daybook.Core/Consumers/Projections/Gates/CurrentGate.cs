@@ -74,14 +74,15 @@ internal sealed class CurrentGate(ReadModelGate gate, ProjectionHost host, ReadM
         using var late = new CancellationTokenSource(site.RequestTimeout, _time);
         using var cancelling = cancellationToken.UnsafeRegister(static late => ((CancellationTokenSource)late!).Cancel(), late);
         DaybookException? last = null;
-        for (var attempt = 1; !late.IsCancellationRequested; attempt++)
+        JournalOffset[]? reached = null;
+        for (var attempt = 1; reached is null && !late.IsCancellationRequested; attempt++)
         {
             try
             {
                 var stored = await ReachShownAsync(target, late.Token).ConfigureAwait(false);
                 if (withView && gate.Sampler?.Last is { HasRival: true } or { ShownInstead: [_, ..] })
                     await ReachViewAsync(late.Token).ConfigureAwait(false);
-                return stored;
+                reached = stored;
             }
             catch (OperationCanceledException) when (late.IsCancellationRequested)
             {
@@ -97,6 +98,9 @@ internal sealed class CurrentGate(ReadModelGate gate, ProjectionHost host, ReadM
                 throw Refusal(e.Message, e);
             }
         }
+        await gate.RequireRefoldedAsync(cancellationToken).ConfigureAwait(false);
+        if (reached is not null)
+            return reached;
         cancellationToken.ThrowIfCancellationRequested();
         var cause = last?.Message ?? host.RunsOf(gate.Projection.Name).Values.Select(run => run.Error).OfType<string>().FirstOrDefault();
         throw Refusal($"It has not caught up within {site.RequestTimeout.TotalSeconds:0.###} s (option RequestTimeout). {cause}", last);

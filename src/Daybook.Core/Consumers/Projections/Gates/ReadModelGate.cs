@@ -51,11 +51,10 @@ internal sealed class ReadModelGate
     /// <summary>Whether its documents are the states of aggregates.</summary>
     public bool IsOfStates => _host.Context.Audiences.GetValueOrDefault(Projection.Name)?.States is not null;
 
-    /// <summary>Why the projection's code has failed to refold it after a removal; null if it has not. It must not be read then.</summary>
-    public string? RefoldFailure { get; set; }
-
     /// <inheritdoc cref="IVersionedSink.Layout"/>
     public long Layout => _sink?.Layout ?? 0;
+
+    private MissedRemoval? Missed => _host.Context.Missed.TryGetValue(Projection.Name, out var missed) ? missed : null;
 
     private bool IsTrusted => _isTrusted && Layout == Interlocked.Read(ref _passedIn) && (Sampler is null
         || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < (Sampler.IsBusy ? s_trustedWhileRenewed : s_trusted));
@@ -65,10 +64,24 @@ internal sealed class ReadModelGate
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up.</exception>
     public ValueTask PassAsync(bool isStale, CancellationToken cancellationToken) =>
-        RefoldFailure is { } failure ? ValueTask.FromException(new DaybookException(ErrorCode.Unavailable, failure))
-        : _site.ConfirmBook is { } confirm ? PassInClientAsync(confirm(cancellationToken), isStale, cancellationToken)
-        : IsTrusted || RunnerJob.IsInside(Projection.Name) ? default
-        : WaitAsync(null, isStale, cancellationToken);
+        _site.ConfirmBook is { } confirm ? PassInClientAsync(confirm(cancellationToken), isStale, cancellationToken)
+        : IsTrusted || RunnerJob.IsInside(Projection.Name) ? RequireRefoldedAsync(cancellationToken)
+        : PassWhenCaughtUpAsync(isStale, cancellationToken);
+
+    /// <summary>Returns when it is not known to have missed a removal. It waits for a refold that nothing is in the way of.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it may have removed data.</exception>
+    public async ValueTask RequireRefoldedAsync(CancellationToken cancellationToken)
+    {
+        long? began = null;
+        for (var attempt = 1; Missed is { } missed; attempt++)
+        {
+            began ??= _time.GetTimestamp();
+            if (missed.Obstacle is not null || _time.GetElapsedTime(began.Value) >= _patience)
+                throw new DaybookException(ErrorCode.Unavailable, missed.Describe(Projection));
+            var scheduler = _host.Context.Scheduler;
+            await scheduler.DelayAsync(s_pauses.After(attempt), scheduler.RunningClock(_time), cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>The error for a client whose read model was built from another book; null if it was not.</summary>
     public DaybookException? MismatchIn(VersionSurvey survey, Guid book) => survey.BookOtherThan(book) is not { } other ? null
@@ -81,6 +94,14 @@ internal sealed class ReadModelGate
     {
         _announcement.Observe(survey);
         return _judge.LagOf([], survey, survey, isFirst: true) is { Kind: not LagKind.Trailing } lag ? lag : null;
+    }
+
+    /// <summary>A missed removal is found at the first claim, which may come during the wait.</summary>
+    private async ValueTask PassWhenCaughtUpAsync(bool isStale, CancellationToken cancellationToken)
+    {
+        await RequireRefoldedAsync(cancellationToken).ConfigureAwait(false);
+        await WaitAsync(null, isStale, cancellationToken).ConfigureAwait(false);
+        await RequireRefoldedAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask PassInClientAsync(ValueTask<Guid> confirming, bool isStale, CancellationToken cancellationToken)

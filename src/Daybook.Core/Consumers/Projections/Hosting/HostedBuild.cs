@@ -101,21 +101,25 @@ internal sealed class HostedBuild : IAsyncDisposable
         return wasCurrent == changed.IsCurrent ? Task.CompletedTask : PlaceAsync(null);
     }
 
-    /// <summary>Precedes each claim. A new build reads only what earlier removals have left, so it records that it has followed them.
-    /// </summary>
+    /// <summary>Precedes each claim. A new build reads only what earlier removals have left, so it records that it has followed them. It
+    /// also begins to record its <see cref="KeyOrigins"/>, which a process of 0.6.0 would not keep up.</summary>
     public async ValueTask NoteRemovalsAsync(CancellationToken cancellationToken)
     {
-        if (Writer is not IRefoldWriter writer || Context.Book is not { } book
+        if (Context.Book is not { } book
             || Context.Audiences.GetValueOrDefault(Name) is not { Order: not null, Mirror: null, States: null })
             return;
         using (await _numbering.EnterAsync(cancellationToken).ConfigureAwait(false))
         {
-            if (!_isNumbered && Context.Site.IsFinalized()
-                && await RemovalNumbers.ReadAsync(book.Storage.Coordinator, cancellationToken).ConfigureAwait(false) is { Last: > 0 } found)
+            var found = !_isNumbered && Context.Site.IsFinalized()
+                ? await RemovalNumbers.ReadAsync(book.Storage.Coordinator, cancellationToken).ConfigureAwait(false)
+                : null;
+            if (found is { Last: > 0 } && Writer is IRefoldWriter writer)
                 await writer.SaveLastRemovalAsync(found.Last, onlyIfNew: true, cancellationToken).ConfigureAwait(false);
+            if (found is not null && Writer is IOriginWriter origins)
+                await origins.StartOriginsAsync(cancellationToken).ConfigureAwait(false);
+            await Context.Claiming(this, found, cancellationToken).ConfigureAwait(false);
             _isNumbered = true;
         }
-        Context.Claiming();
     }
 
     /// <inheritdoc cref="IBuild.ReachAsync"/>

@@ -3,7 +3,7 @@ using Daybook.Scheduling;
 namespace Daybook.Projections.Memory;
 
 // Replaces the documents after a removal.
-public sealed partial class MemoryProjectionWriter<TDocument>
+public sealed partial class MemoryProjectionWriter<TDocument> : IOriginWriter
 {
     ValueTask<ReadModelProgress> IRefoldWriter.ReadProgressAsync(CancellationToken cancellationToken) => new(Progress());
 
@@ -19,6 +19,26 @@ public sealed partial class MemoryProjectionWriter<TDocument>
 
     Refold IRefoldWriter.NewRefold() => new DocumentRefold<TDocument>(Projection, _projection, _form, ReplaceAsync) { IsInMemory = true };
 
+    ValueTask IOriginWriter.StartOriginsAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+            AddOrigins(_checkpoints.Count == 0 ? [KeyOrigins.Start] : []);
+        return ValueTask.CompletedTask;
+    }
+
+    ValueTask IOriginWriter.AddOriginsAsync(IReadOnlyCollection<string> entries, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+            AddOrigins(entries);
+        return ValueTask.CompletedTask;
+    }
+
+    private void AddOrigins(IReadOnlyCollection<string> entries)
+    {
+        if (entries.Count > 0)
+            _origins = new(_origins.Entries.Concat(entries));
+    }
+
     private ReadModelProgress Progress()
     {
         lock (_lock)
@@ -27,6 +47,7 @@ public sealed partial class MemoryProjectionWriter<TDocument>
             {
                 Skipped = [.. _skipped.Select(each => (each.Stream, each.Version))],
                 LastRemoval = _lastRemoval,
+                Origins = _origins,
             };
         }
     }
@@ -53,7 +74,8 @@ public sealed partial class MemoryProjectionWriter<TDocument>
         {
             if (!progress.HasSameEvents(Progress()))
                 throw new DaybookException(ErrorCode.Unavailable, "A batch was applied while the documents were being replaced.");
-            Volatile.Write(ref _documents, _documents.RemoveRange(_documents.Keys.Where(range.Contains)).SetItems(range.Documents));
+            var replaced = range.Keys ?? _documents.Keys.Where(range.Contains);
+            Volatile.Write(ref _documents, _documents.RemoveRange(replaced).SetItems(range.Documents));
         }
     }
 

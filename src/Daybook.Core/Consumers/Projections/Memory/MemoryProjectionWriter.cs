@@ -21,6 +21,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
         ImmutableSortedDictionary.Create<string, TDocument>(CodePointOrder.Instance);
     private string? _position;
     private long _lastRemoval;
+    private KeyOrigins _origins = KeyOrigins.None;
     private Task _replacing = Task.CompletedTask;
 
     /// <summary>Creates a writer that keeps the given projection's read model in memory, starting with no documents.</summary>
@@ -36,6 +37,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
         _ = QueryIndex.Of(projection, _form.Json); // rejects what the other sinks cannot index
         Projection = ProjectionId.Of(projection.GetType());
         _fold = new DocumentFold<TDocument>(Projection, projection, _form);
+        ((IOriginFold)_fold).Origins = () => _origins;
     }
 
     /// <inheritdoc/>
@@ -207,6 +209,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
             }
             foreach (var prefix in _fold.DeletedPrefixes)
                 changed.RemoveRange([.. changed.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal))]);
+            AddOrigins(((IOriginFold)_fold).NewOrigins);
             Volatile.Write(ref _documents, changed.ToImmutable());
         }
         finally

@@ -46,12 +46,8 @@ internal sealed class BuildReplay
     /// <summary>Set by a scan that it shares with others. It takes nothing more then.</summary>
     public Exception? Failure { get; set; }
 
-    public static BuildReplay Into(IDocumentRefold documents, HostedBuild build, ReadModelProgress progress) =>
-        new(build, progress, batch =>
-        {
-            documents.Fold(batch);
-            return default;
-        });
+    public static BuildReplay Into(IScanRefold refold, HostedBuild build, ReadModelProgress progress, CancellationToken token) =>
+        new(build, progress, batch => refold.FoldAsync(batch, token));
 
     /// <summary>Follows the build, which has applied more events meanwhile.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: its sink has lost commits.</exception>
@@ -92,6 +88,20 @@ internal sealed class BuildReplay
         }
         Next = next;
         HasEnded = !isWhole || (!isCut && _build.Index.Map.All.All(each => next.NextOf(each) >= _limit.NextOf(each)));
+    }
+
+    /// <summary>Applies the events of one stream that the build includes. They must have the positions of its view.</summary>
+    /// <returns>How many those are.</returns>
+    public async ValueTask<int> TakeStreamAsync(List<RecordedEvent> events, CancellationToken cancellationToken)
+    {
+        var included = events.TakeWhile(recorded => _limit.Covers(recorded.Position)).ToList();
+        var selected = included.FindAll(recorded => !recorded.IsCopy && Audience.MayGet(recorded));
+        if (await DecodeAsync(selected, cancellationToken).ConfigureAwait(false) is [_, ..] decoded)
+        {
+            var batch = new ProjectionBatch(default, default, default, default, decoded);
+            await ConsumerThreads.CallAsync(_build.Context.Scheduler, () => _apply(batch)).ConfigureAwait(false);
+        }
+        return included.Count;
     }
 
     private bool IsIncluded(MergedUnit unit) => _limit.Covers(unit.Position);

@@ -10,10 +10,13 @@ namespace Daybook.Projections;
 /// <param name="Documents">The documents by their keys.</param>
 public sealed record DocumentRange<TDocument>(string From, string? Before, IReadOnlyDictionary<string, TDocument> Documents)
 {
+    /// <summary>The only keys that are in the range; null for all between its bounds. It is always null for a custom store.</summary>
+    public IReadOnlySet<string>? Keys { get; internal init; }
+
     /// <summary>Whether a key is in the range. A stored document with such a key is deleted unless it is in <see cref="Documents"/>.
     /// </summary>
-    public bool Contains(string key) =>
-        CodePointOrder.Instance.Compare(key, From) >= 0 && (Before is null || CodePointOrder.Instance.Compare(key, Before) < 0);
+    public bool Contains(string key) => Keys?.Contains(key)
+        ?? (CodePointOrder.Instance.Compare(key, From) >= 0 && (Before is null || CodePointOrder.Instance.Compare(key, Before) < 0));
 }
 
 /// <summary>Replaces a range of a read model's documents in one transaction.</summary>
@@ -28,18 +31,10 @@ public delegate ValueTask DocumentReplacer<TDocument>(
     Func<ReadModelProgress, ValueTask<DocumentRange<TDocument>>> finish, CancellationToken cancellationToken);
 
 /// <summary>A <see cref="DocumentRefold{TDocument}"/> of any type.</summary>
-internal interface IDocumentRefold
+internal interface IDocumentRefold : IScanRefold, IOriginFold
 {
-    /// <summary>Whether documents are left after the present range.</summary>
-    bool HasMore { get; }
-
-    /// <summary>Drops all documents, and continues with the first or the next range.</summary>
-    void Begin(bool isFirst, long mostBytes);
-
-    void Fold(ProjectionBatch batch);
-
-    /// <summary>Stores the range, after <paramref name="finish"/> has folded the last events.</summary>
-    ValueTask ReplaceAsync(Func<ReadModelProgress, ValueTask> finish, CancellationToken cancellationToken);
+    /// <summary>Drops all documents, and continues with those of some keys only.</summary>
+    void Begin(IReadOnlySet<string> keys);
 
     /// <summary>Describes the stored documents that differ from the folded ones.</summary>
     /// <param name="readModel">The <see cref="IReadModel{TDocument}"/> of all tenants.</param>
@@ -67,33 +62,50 @@ public sealed class DocumentRefold<TDocument>(
     private const int Samples = 16;
 
     private readonly DocumentFold<TDocument> _fold = new(id, projection, form);
+    private readonly HashSet<string> _newOrigins = new(StringComparer.Ordinal);
     private Dictionary<string, TDocument> _documents = [];
+    private IReadOnlySet<string>? _keys;
     private string _from = "";
     private string? _before;
     private long _mostBytes;
 
-    bool IDocumentRefold.HasMore => _before is not null;
+    bool IScanRefold.HasMore => _before is not null;
+
+    Func<KeyOrigins> IOriginFold.Origins
+    {
+        set => ((IOriginFold)_fold).Origins = value;
+    }
+
+    IReadOnlyCollection<string> IOriginFold.NewOrigins => _newOrigins;
 
     /// <summary>Whether the read model is in memory too, so that ranges would save little.</summary>
     internal bool IsInMemory { get; init; }
 
-    private DocumentRange<TDocument> Range => new(_from, _before, _documents);
+    private DocumentRange<TDocument> Range => new(_from, _before, _documents) { Keys = _keys };
 
-    void IDocumentRefold.Begin(bool isFirst, long mostBytes)
+    void IDocumentRefold.Begin(IReadOnlySet<string> keys)
+    {
+        ((IScanRefold)this).Begin(isFirst: true, mostBytes: long.MaxValue);
+        _keys = keys;
+    }
+
+    void IScanRefold.Begin(bool isFirst, long mostBytes)
     {
         _documents = [];
+        _keys = null;
         _from = isFirst ? "" : _before!;
         _before = null;
         _mostBytes = mostBytes;
     }
 
-    void IDocumentRefold.Fold(ProjectionBatch batch)
+    ValueTask IScanRefold.FoldAsync(ProjectionBatch batch, CancellationToken cancellationToken)
     {
         if (_fold.HasLookups && _before is not null)
-            return;
+            return default;
         try
         {
             var slots = _fold.Plan(batch, default);
+            _newOrigins.UnionWith(((IOriginFold)_fold).NewOrigins);
             if (_fold.HasLookups)
                 FoldInSteps();
             else
@@ -101,8 +113,9 @@ public sealed class DocumentRefold<TDocument>(
             foreach (var key in _fold.DeletedPrefixes.SelectMany(KeysWith).ToList())
                 _documents.Remove(key);
             // A lookup may need any document, so those cannot be folded in ranges.
-            if (!IsInMemory && (!_fold.HasLookups || IfLarge is not null) && EstimateBytes() > _mostBytes)
+            if (!IsInMemory && (!_fold.HasLookups || Fallback is not null) && EstimateBytes() > _mostBytes)
                 Halve();
+            return default;
         }
         finally
         {
@@ -110,7 +123,7 @@ public sealed class DocumentRefold<TDocument>(
         }
     }
 
-    ValueTask IDocumentRefold.ReplaceAsync(Func<ReadModelProgress, ValueTask> finish, CancellationToken cancellationToken) => replace(
+    ValueTask IScanRefold.ReplaceAsync(Func<ReadModelProgress, ValueTask> finish, CancellationToken cancellationToken) => replace(
         async progress =>
         {
             await finish(progress).ConfigureAwait(false);

@@ -9,6 +9,7 @@ internal sealed class RemovalFeature : BookFeature, IHasQueries
     public override IEnumerable<RequestType> Requests =>
     [
         new(PlaceRemovalQuery.Number, PlaceRemovalQuery.Read),
+        new(StreamReplayQuery.Number, StreamReplayQuery.Read),
         new(RemovalsQuery.Number, RemovalsQuery.Read),
         new(RemovalCheckQuery.Number, RemovalCheckQuery.Read),
         new(RemovalMarksQuery.Number, RemovalMarksQuery.Read),

@@ -79,6 +79,8 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
 
     public bool IsSealed(ReadOnlySpan<byte> json, bool orInside = false) => orInside ? SealedBody.IndexIn(json) >= 0 : SealedBody.Is(json);
 
+    public bool DependsOnOthers(RecordedEvent recorded) => SealedBody.IsAboutOthers(recorded.Stream.Value, recorded.Data.Span);
+
     public ReadOnlySpan<byte> Open(Type type, ReadOnlySpan<byte> body) =>
         SealedBody.Is(body) ? _cipher.Open(codec.NameOf(type), _types.GetValueOrDefault(type), body) : body;
 

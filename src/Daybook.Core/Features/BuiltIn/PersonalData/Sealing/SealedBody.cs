@@ -21,6 +21,22 @@ internal static class SealedBody
     public static bool IsAbout(string subject, ReadOnlySpan<byte> body) =>
         Is(body) && Read(body, out _).Exists(found => found.Subject == subject);
 
+    /// <summary>Whether a body that can be read has encrypted members about any other subject. It allocates nothing.</summary>
+    public static bool IsAboutOthers(string subject, ReadOnlySpan<byte> body)
+    {
+        if (!Is(body))
+            return false;
+        var reader = new Utf8JsonReader(body[(Start.Length - 1)..]);
+        reader.Read();
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            if (!reader.ValueTextEquals(subject))
+                return true;
+            reader.Read();
+        }
+        return false;
+    }
+
     /// <summary>Where the first such object begins inside other JSON; -1 if there is none.</summary>
     public static int IndexIn(ReadOnlySpan<byte> json) => json.IndexOf(Start);
 

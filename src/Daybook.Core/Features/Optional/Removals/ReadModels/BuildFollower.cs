@@ -8,7 +8,7 @@ namespace Daybook.Core.Features;
 /// Makes the current build of one projection follow the removals. In each <see cref="RefoldRound"/> it looks at the build, begins a refold
 /// if one is due, and finishes it after the shared scan. A failure affects only this build. Not thread-safe.
 /// </summary>
-internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, RemovalRegister register, TimeProvider time)
+internal sealed class BuildFollower(HostedBuild build, RemovalRegister register, TimeProvider time)
 {
     /// <summary>So many transient failures in a row are reported.</summary>
     private const int FailuresUntilReported = 4;
@@ -17,9 +17,9 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
 
     private readonly BuildReach _reach = new(build);
     private bool _hasLooked;
-    private IDocumentRefold? _documents;
+    private IScanRefold? _scanned;
     private long _mostBytes;
-    private bool _isLarge;
+    private bool _usesFallback;
     private int _failures;
     private long? _failedAt;
     private volatile string? _obstacle;
@@ -42,13 +42,10 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
     /// <summary>Whether the last round has changed what its sink stores, or has seen it changed.</summary>
     public bool HasChanged { get; private set; }
 
-    /// <summary>Why it cannot be refolded; null if nothing is known to be in the way. Any thread may read it.</summary>
-    public string? Obstacle => _obstacle;
-
     /// <summary>Why it applies no events; null if it does.</summary>
     public string? Halt => _reach.Halt is { } halt ? RefoldErrors.Halted(Id, halt) : null;
 
-    /// <summary>Set while its documents wait for a scan.</summary>
+    /// <summary>Set while it waits for a scan.</summary>
     public BuildReplay? Replay { get; private set; }
 
     private ProjectionId Id => build.Writer.Projection;
@@ -97,7 +94,7 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
         cancellationToken);
 
     /// <summary>Refolds a stale build, or sets the <see cref="Replay"/> for that.</summary>
-    public Task BeginAsync(JournalGaps gaps, long mostBytes, CancellationToken cancellationToken) => TryAsync(
+    public Task BeginAsync(RefoldRound round, JournalGaps gaps, long mostBytes, CancellationToken cancellationToken) => TryAsync(
         async () =>
         {
             _mostBytes = mostBytes;
@@ -110,52 +107,71 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
             else if (_reach.Passed < register.Numbers.Last && !_reach.IsParked)
                 Block(Halt);
             else
-                await RefoldAsync(gaps, cancellationToken).ConfigureAwait(false);
+                await RefoldAsync(round, gaps, cancellationToken).ConfigureAwait(false);
         },
         cancellationToken);
 
-    /// <summary>Stores the documents that the scan has folded. It sets another <see cref="Replay"/> if they were only a range.</summary>
-    public Task FinishAsync(JournalGaps afterScan, CancellationToken cancellationToken) => TryAsync(
+    /// <summary>Stores what the scan has folded. It sets another <see cref="Replay"/> if that was only a range of documents.</summary>
+    public Task FinishAsync(RefoldRound round, JournalGaps afterScan, CancellationToken cancellationToken) => TryAsync(
         async () =>
         {
             var replay = Replay!;
-            var documents = _documents!;
+            var scanned = _scanned!;
             Replay = null;
             if (replay.Failure is { } failure)
                 throw failure;
-            _isLarge = documents.HasMore && documents is Refold { IfLarge: not null }
-                && !await afterScan.AnyInAsync(replay.Progress, null, cancellationToken).ConfigureAwait(false);
-            if (_isLarge)
+            if (await FallsBackAsync(scanned, replay, afterScan, cancellationToken).ConfigureAwait(false))
                 return;
             await RequireEventsAsync(replay, afterScan, cancellationToken).ConfigureAwait(false);
             // The shared scan may have taken long, and the build must wait only for the last few events.
             await ContinueAsync(await Writer.ReadProgressAsync(cancellationToken).ConfigureAwait(false), isLast: false)
                 .ConfigureAwait(false);
-            await documents.ReplaceAsync(progress => ContinueAsync(progress, isLast: true), cancellationToken)
-                .ConfigureAwait(false);
+            // The remaining events may have other keys. For later events, the build has recorded that itself.
+            if (scanned is IOriginFold { NewOrigins: { Count: > 0 } origins })
+                await ((IOriginWriter)Writer).AddOriginsAsync(origins, cancellationToken).ConfigureAwait(false);
+            await scanned.ReplaceAsync(progress => ContinueAsync(progress, isLast: true), cancellationToken).ConfigureAwait(false);
             HasChanged = true;
-            if (documents.HasMore)
-                BeginRange(documents, replay.Progress, isFirst: false);
-            else
+            if (!scanned.HasMore)
                 await SaveAsync(cancellationToken).ConfigureAwait(false);
+            else if (scanned is IDocumentRefold)
+                BeginScan(scanned, replay.Progress, isFirst: false, cancellationToken);
+            else
+                _usesFallback = true;
 
             ValueTask ContinueAsync(ReadModelProgress progress, bool isLast)
             {
                 replay.Extend(progress);
-                return ReadAsync(replay, isLast, cancellationToken);
+                return ReadAsync(round, replay, isLast, cancellationToken);
             }
         },
         cancellationToken);
 
-    private async Task RefoldAsync(JournalGaps gaps, CancellationToken cancellationToken)
+    /// <summary>Releases what a scan has left, and tells readers what keeps the build from following a removal that it has missed.
+    /// </summary>
+    public void EndRound()
+    {
+        Replay = null;
+        DropScanned();
+        if (build.Context.Missed.TryGetValue(build.Name, out var missed))
+            build.Context.Missed[build.Name] = missed with { Obstacle = _obstacle };
+    }
+
+    /// <summary>Any thread may call it.</summary>
+    public void FailReadsIfBehind(FollowedOrder order)
+    {
+        if (Followed < order.Number && order.Changes.Any(Impact.NeedsRefold))
+            build.Context.Missed[build.Name] = new(order.Number, _obstacle);
+    }
+
+    private async Task RefoldAsync(RefoldRound round, JournalGaps gaps, CancellationToken cancellationToken)
     {
         var progress = await Writer.ReadProgressAsync(cancellationToken).ConfigureAwait(false);
-        var refold = Writer.NewRefold() is var usual && _isLarge ? usual.IfLarge! : usual;
-        if (progress.IsEmpty)
+        if (progress.IsEmpty || await TryByStreamAsync(round, progress, cancellationToken).ConfigureAwait(false))
         {
             await SaveAsync(cancellationToken).ConfigureAwait(false);
             return;
         }
+        var refold = Writer.NewRefold() is var usual && _usesFallback ? usual.Fallback! : usual;
         if (refold is Rebuild && _reach.IsParked)
         {
             Block(Halt);
@@ -163,33 +179,48 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
         }
         if (await gaps.AnyInAsync(progress, RefoldCheck.CategoriesOf(refold, Impact), cancellationToken).ConfigureAwait(false))
         {
-            _isLarge = false;
+            _usesFallback = false;
             Block(refold == usual ? RefoldErrors.LacksEvents(Id, Changes) : null);
             return;
         }
-        if (refold is IDocumentRefold documents)
-            BeginRange(documents, progress, isFirst: true);
+        if (await refold.FindObstacleAsync(cancellationToken).ConfigureAwait(false) is { } why)
+            Block(RefoldErrors.CannotRefold(Id, Changes, why));
+        else if (refold is IScanRefold scanned)
+            BeginScan(scanned, progress, isFirst: true, cancellationToken);
         else if (refold is Refill refill)
-            await RefillAsync(refill, cancellationToken).ConfigureAwait(false);
+            await RefillAsync(round, refill, cancellationToken).ConfigureAwait(false);
         else
             await RebuildAsync((Rebuild)refold, cancellationToken).ConfigureAwait(false);
     }
 
-    private void BeginRange(IDocumentRefold documents, ReadModelProgress progress, bool isFirst)
+    private async Task<bool> TryByStreamAsync(RefoldRound round, ReadModelProgress progress, CancellationToken cancellationToken) =>
+        register.History.After(Followed, Impact) is { } removals && Writer.NewRefold() is IDocumentRefold documents
+        && await new StreamRefold(build, documents, round.Partitions, round.PaceAsync)
+            .TryRunAsync(removals, progress, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Documents that cannot be rebuilt are folded in ranges instead.</summary>
+    private async Task<bool> FallsBackAsync(IScanRefold scanned, BuildReplay replay, JournalGaps gaps, CancellationToken token) =>
+        _usesFallback = scanned.HasMore && ((Refold)scanned).Fallback is not null
+            && (scanned is not IDocumentRefold || !await gaps.AnyInAsync(replay.Progress, null, token).ConfigureAwait(false));
+
+    private void BeginScan(IScanRefold scanned, ReadModelProgress progress, bool isFirst, CancellationToken cancellationToken)
     {
-        documents.Begin(isFirst, _mostBytes);
-        _documents = documents;
-        Replay = BuildReplay.Into(documents, build, progress);
+        scanned.Begin(isFirst, _mostBytes);
+        if (scanned is IOriginFold fold && Writer is IOriginWriter)
+            fold.Origins = () => progress.Origins;
+        _scanned = scanned;
+        Replay = BuildReplay.Into(scanned, build, progress, cancellationToken);
     }
 
-    private async Task RefillAsync(Refill refill, CancellationToken cancellationToken)
+    private void DropScanned()
     {
-        if (await refill.FindObstacleAsync(cancellationToken).ConfigureAwait(false) is { } why)
-        {
-            Block(RefoldErrors.CannotRefold(Id, Changes, why));
-            return;
-        }
-        await refill.RunAsync((progress, apply) => ReadAsync(new(build, progress, apply), isLast: true, cancellationToken),
+        (_scanned as IDisposable)?.Dispose();
+        _scanned = null;
+    }
+
+    private async Task RefillAsync(RefoldRound round, Refill refill, CancellationToken cancellationToken)
+    {
+        await refill.RunAsync((progress, apply) => ReadAsync(round, new(build, progress, apply), isLast: true, cancellationToken),
             cancellationToken).ConfigureAwait(false);
         await SaveAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -202,10 +233,10 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
         Block(null);
     }
 
-    private async ValueTask ReadAsync(BuildReplay replay, bool isLast, CancellationToken cancellationToken)
+    private async ValueTask ReadAsync(RefoldRound round, BuildReplay replay, bool isLast, CancellationToken cancellationToken)
     {
         await ReplayScan.RunAsync([replay], isLast, pace: null, cancellationToken).ConfigureAwait(false);
-        await RequireEventsAsync(replay, new JournalGaps(build.Context.Book!.Storage), cancellationToken).ConfigureAwait(false);
+        await RequireEventsAsync(replay, round.NewGaps(), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Events may expire during a scan, so the gaps are examined again after it.</summary>
@@ -226,7 +257,7 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
 
     private void Succeed()
     {
-        gate.RefoldFailure = null;
+        build.Context.Missed.TryRemove(build.Name, out _);
         Block(null);
     }
 
@@ -248,7 +279,8 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
             Replay = null;
             Fail(e);
         }
-        _documents = Replay is null ? null : _documents;
+        if (Replay is null)
+            DropScanned();
     }
 
     private void Fail(Exception error)
@@ -262,6 +294,6 @@ internal sealed class BuildFollower(HostedBuild build, ReadModelGate gate, Remov
         if (++_failures >= FailuresUntilReported || !isTransient)
             _obstacle = RefoldErrors.Failed(Id, build.Context.Decoder.Redact(poison?.Recorded, ExceptionText.Of(error)));
         if (poison is not null)
-            gate.RefoldFailure = _obstacle;
+            build.Context.Missed[build.Name] = new(Needed, _obstacle);
     }
 }

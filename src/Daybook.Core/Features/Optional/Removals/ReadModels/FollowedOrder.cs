@@ -2,14 +2,17 @@ namespace Daybook.Core.Features;
 
 /// <summary>An order whose journals are rewritten, and that waits for the read models of this process.</summary>
 /// <param name="token">Identifies the order.</param>
+/// <param name="scope">What it is about.</param>
 /// <param name="changes">See <see cref="RemovalImpact"/>.</param>
 /// <param name="since">The timestamp at which it began to wait.</param>
-internal sealed class FollowedOrder(Guid token, string[] changes, long since)
+internal sealed class FollowedOrder(Guid token, RemovalScope scope, string[] changes, long since)
 {
     private volatile FollowOutcome? _outcome;
     private volatile bool _isSettled;
 
     public Guid Token => token;
+
+    public RemovalScope Scope => scope;
 
     public string[] Changes => changes;
 

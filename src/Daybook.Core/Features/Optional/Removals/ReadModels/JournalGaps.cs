@@ -1,12 +1,16 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Daybook.Core.Log;
 using Daybook.Jobs;
+using Daybook.Ledgers;
 using Daybook.Projections;
 
 namespace Daybook.Core.Features;
 
 /// <summary>Finds the events that have expired or were truncated. It reads each journal at most once. Not thread-safe.</summary>
-internal sealed class JournalGaps(StoredBook book)
+/// <param name="book">The book.</param>
+/// <param name="searched">The results of earlier searches. It is updated.</param>
+internal sealed class JournalGaps(StoredBook book, SearchedLedgers searched)
 {
     /// <summary>Stands for events whose streams are not known.</summary>
     private const string AnyCategory = "";
@@ -47,13 +51,26 @@ internal sealed class JournalGaps(StoredBook book)
         if (journal.MayLackRecords)
             return new() { [AnyCategory] = default };
         var ledgers = await journal.ReadLedgersAsync(cancellationToken).ConfigureAwait(false);
+        var results = new Dictionary<LedgerId, Dictionary<string, JournalOffset>>();
         foreach (var (link, next) in ledgers.Zip(ledgers.Skip(1)).Where(each => each.First.Rewritten is not null))
         {
-            await foreach (var entry in journal.Reader.ReadAsync(link.First, next.First, cancellationToken).ConfigureAwait(false))
-            {
-                Note(entry, first);
-                Job.Heartbeat();
-            }
+            results[link.Stored] = searched.ByPartition.GetValueOrDefault(partition)?.GetValueOrDefault(link.Stored)
+                ?? await SearchAsync(journal, link.First, next.First, cancellationToken).ConfigureAwait(false);
+            foreach (var (category, offset) in results[link.Stored])
+                first.TryAdd(category, offset);
+        }
+        searched.ByPartition[partition] = results;
+        return first;
+    }
+
+    private static async ValueTask<Dictionary<string, JournalOffset>> SearchAsync(
+        StoredJournal journal, JournalOffset from, JournalOffset end, CancellationToken cancellationToken)
+    {
+        Dictionary<string, JournalOffset> first = [];
+        await foreach (var entry in journal.Reader.ReadAsync(from, end, cancellationToken).ConfigureAwait(false))
+        {
+            Note(entry, first);
+            Job.Heartbeat();
         }
         return first;
     }
@@ -69,4 +86,11 @@ internal sealed class JournalGaps(StoredBook book)
             }
         }
     }
+}
+
+/// <summary>The first gap of each category in the rewritten ledgers. A ledger never changes, so it is read only once. Thread-safe.
+/// </summary>
+internal sealed class SearchedLedgers
+{
+    public ConcurrentDictionary<PartitionId, Dictionary<LedgerId, Dictionary<string, JournalOffset>>> ByPartition { get; } = new();
 }

@@ -7,7 +7,7 @@ namespace Daybook.Core.Features;
 internal sealed class ReadModelPlace(RemovalHost host, BookProjections projections, RefoldJob job) : IDataPlace
 {
     public ValueTask CheckAsync(PartitionOwner owner, RemovalScope scope, IRemovalFindings findings, CancellationToken cancellationToken) =>
-        new RefoldCheck(host, owner.Id, scope, findings).RunAsync(projections, job.Followers, cancellationToken);
+        new RefoldCheck(host, job, owner.Id, scope, findings).RunAsync(projections, cancellationToken);
 
     public ValueTask<bool> FollowAsync(
         PartitionOwner owner, RemovalOrder order, RemovalScope scope, IRemovalFindings findings, CancellationToken cancellationToken)
@@ -20,6 +20,8 @@ internal sealed class ReadModelPlace(RemovalHost host, BookProjections projectio
         if (left.Contains(ReadModelFinding.Pending))
             return new(false);
         followed.IsSettled = true;
+        if (left.Any(each => each.Hold == ReadModelHold.Obstacle))
+            job.Pass(followed);
         foreach (var each in left)
             findings.Remains(each.Text);
         return new(true);

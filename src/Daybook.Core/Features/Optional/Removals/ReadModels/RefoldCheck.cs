@@ -4,18 +4,20 @@ namespace Daybook.Core.Features;
 
 /// <summary>Finds, on the owner of one partition, what would keep the read models from following a removal. It changes nothing.</summary>
 /// <param name="host">The book.</param>
+/// <param name="job">Refolds the read models of this process.</param>
 /// <param name="partition">The partition. Each looks at its own journal, and the first one of a process also at the sinks.</param>
 /// <param name="scope">The removal.</param>
 /// <param name="findings">Gets the result.</param>
-internal sealed class RefoldCheck(RemovalHost host, PartitionId partition, RemovalScope scope, IRemovalFindings findings)
+internal sealed class RefoldCheck(RemovalHost host, RefoldJob job, PartitionId partition, RemovalScope scope, IRemovalFindings findings)
 {
     private readonly string[] _changes = RemovalImpact.ChangesOf(scope, host.Services.Models.Now);
-    private readonly JournalGaps _gaps = new(host.Storage.Value!);
+    private readonly JournalGaps _gaps = new(host.Storage.Value!, job.Searched);
 
-    /// <summary>The categories whose events must be whole; null for all. A new build parks at any gap.</summary>
-    public static IReadOnlyList<string>? CategoriesOf(Refold refold, RemovalImpact impact) => refold is Rebuild ? null : impact.Categories;
+    /// <summary>The categories whose events must be whole; null for all.</summary>
+    public static IReadOnlyList<string>? CategoriesOf(Refold refold, RemovalImpact impact) =>
+        refold.NeedsAllEvents ? null : impact.Categories;
 
-    public async ValueTask RunAsync(BookProjections projections, IReadOnlyList<BuildFollower> followers, CancellationToken token)
+    public async ValueTask RunAsync(BookProjections projections, CancellationToken token)
     {
         foreach (var set in projections.Sets.Where(RefoldRound.HasReadModels))
         {
@@ -26,7 +28,7 @@ internal sealed class RefoldCheck(RemovalHost host, PartitionId partition, Remov
                 continue;
             }
             foreach (var build in RefoldRound.BuildsOf(open))
-                await CheckAsync(build, followers.FirstOrDefault(each => each.Build == build), token).ConfigureAwait(false);
+                await CheckAsync(build, job.Followers.FirstOrDefault(each => each.Build == build), token).ConfigureAwait(false);
             if (open.Sink is IKeepsBuilds sink && AsksSink(isShared: open.Sink is ISupervisedSink))
                 await TryAsync(() => CheckVersionsAsync(sink, open, projections, token)).ConfigureAwait(false);
         }
@@ -45,7 +47,8 @@ internal sealed class RefoldCheck(RemovalHost host, PartitionId partition, Remov
         if (build.Context.Book?.Pauses.WhyPaused(build.Name) is { } pause && (scope.Force || scope.Kind != RemovalKind.Tenant))
             findings.Blocks(RefoldErrors.Halted(id, pause));
         // The removal itself may cure what is parked or has failed, so only a forced one reports that.
-        else if (scope.Force && follower?.FindingFor(new(default, _changes, 0) { Number = long.MaxValue }) is { Text: not "" } known)
+        else if (scope.Force
+            && follower?.FindingFor(new(default, scope, _changes, 0) { Number = long.MaxValue }) is { Text: not "" } known)
             findings.Blocks(known.Text);
         string[] refolded = [.. _changes.Where(impact.NeedsRefold)];
         if (refolded.Length == 0)
@@ -55,16 +58,17 @@ internal sealed class RefoldCheck(RemovalHost host, PartitionId partition, Remov
             findings.Blocks(RefoldErrors.NoRefoldWriter(id, refolded));
             return;
         }
+        job.Burst.Expect(scope);
         var refold = writer.NewRefold();
         if (await _gaps.FirstAsync(partition, CategoriesOf(refold, impact), cancellationToken).ConfigureAwait(false) is { } gap
             && await MayHavePassedAsync(writer, gap, cancellationToken).ConfigureAwait(false))
             findings.Blocks(RefoldErrors.LacksEvents(id, refolded));
-        if (refold is Refill refill && AsksSink(RefoldRound.IsShared(build)))
+        if (AsksSink(RefoldRound.IsShared(build)))
             await TryAsync(CheckTablesAsync).ConfigureAwait(false);
 
         async ValueTask CheckTablesAsync()
         {
-            if (await refill.FindObstacleAsync(cancellationToken).ConfigureAwait(false) is { } why)
+            if (await refold.FindObstacleAsync(cancellationToken).ConfigureAwait(false) is { } why)
                 findings.Blocks(RefoldErrors.CannotRefold(id, refolded, why));
         }
     }

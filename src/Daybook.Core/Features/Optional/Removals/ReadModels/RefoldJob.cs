@@ -1,6 +1,7 @@
+using Daybook.Core.Log;
 using Daybook.Jobs;
+using Daybook.Projections;
 using Daybook.Scheduling;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
 
@@ -8,13 +9,16 @@ namespace Daybook.Core.Features;
 /// Runs a <see cref="RefoldRound"/> while orders wait for the read models, and whenever a read model starts, because it may have missed a
 /// removal. Orders that arrive together share a round. Thread-safe.
 /// </summary>
-internal sealed partial class RefoldJob
+internal sealed class RefoldJob
 {
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
     private static readonly TimeSpan s_gathering = TimeSpan.FromMilliseconds(5);
 
     /// <summary>No order wakes a process that owns no partition.</summary>
     private static readonly TimeSpan s_standInPause = TimeSpan.FromSeconds(5);
+
+    /// <summary>Nothing tells a process when another one has refolded a build, or has given up.</summary>
+    private static readonly TimeSpan s_watchPause = TimeSpan.FromSeconds(2);
 
     /// <summary>By then, a sink no longer reports a version as running whose last process had stopped before the removal.</summary>
     private static readonly TimeSpan s_longestReport = TimeSpan.FromSeconds(8);
@@ -26,13 +30,11 @@ internal sealed partial class RefoldJob
     private readonly RemovalHost _host;
     private readonly BookProjections _projections;
     private readonly Action _changed;
-    private readonly ILogger _logger;
     private readonly Job _job;
     private readonly OrderedDictionary<Guid, FollowedOrder> _orders = [];
     private readonly HashSet<ProjectionSet> _unpurged = [];
     private RemovalRegister? _register;
     private volatile List<BuildFollower> _followers = [];
-    private List<string> _logged = [];
     private bool _hasNewOrders;
     private int _waits;
 
@@ -45,13 +47,25 @@ internal sealed partial class RefoldJob
         _host = host;
         _projections = projections;
         _changed = changed;
-        _logger = host.Services.Logging.CreateLogger(LogCategories.Partitions);
+        Burst = new(host);
         _job = jobs.Start(new("refold") { First = NextRun.WhenWoken, Time = host.Time, StuckAfter = TimeSpan.FromMinutes(2) }, StepAsync);
-        projections.OnClaim(_job.Wake);
+        projections.OnClaim(ClaimingAsync);
     }
 
     /// <summary>As of the last round.</summary>
     public IReadOnlyList<BuildFollower> Followers => _followers;
+
+    public RemovalBurst Burst { get; }
+
+    public SearchedLedgers Searched { get; } = new();
+
+    /// <summary>Fails the reads of the builds that a forced order leaves behind.</summary>
+    public void Pass(FollowedOrder order)
+    {
+        foreach (var follower in _followers)
+            follower.FailReadsIfBehind(order);
+        _job.Wake(); // the next round releases a build that has just followed
+    }
 
     /// <summary>Adds an order unless it is known.</summary>
     /// <returns>Its <see cref="FollowedOrder.Outcome"/> is null until a round has worked for the partition.</returns>
@@ -61,6 +75,7 @@ internal sealed partial class RefoldJob
         lock (_lock)
         {
             var now = _host.Time.GetTimestamp();
+            Burst.Arrive(scope);
             if (_orders.TryGetValue(token, out order))
             {
                 order.AskedAt = now;
@@ -71,7 +86,7 @@ internal sealed partial class RefoldJob
             }
             else
             {
-                order = new(token, RemovalImpact.ChangesOf(scope, _host.Services.Models.Now), now);
+                order = new(token, scope, RemovalImpact.ChangesOf(scope, _host.Services.Models.Now), now);
                 _orders.Add(token, order);
                 _hasNewOrders = true;
             }
@@ -80,13 +95,23 @@ internal sealed partial class RefoldJob
         return order;
     }
 
+    private async ValueTask ClaimingAsync(HostedBuild build, RemovalNumbers? numbers, CancellationToken cancellationToken)
+    {
+        if (numbers is not null && build.IsCurrent)
+            await new MissedRemovals(_host).InspectAsync([build], numbers, cancellationToken).ConfigureAwait(false);
+        _job.Wake();
+    }
+
     private async ValueTask<NextRun> StepAsync(Job job, CancellationToken cancellationToken)
     {
         if (_host.Storage.Value is null)
             return NextRun.WhenWoken;
-        List<FollowedOrder>? orders;
-        while ((orders = TakeOrders()) is null)
-            await _host.Scheduler.DelayAsync(s_gathering, _host.Time, cancellationToken).ConfigureAwait(false);
+        var orders = await GatherAsync(cancellationToken).ConfigureAwait(false);
+        if (orders.Exists(order => order.Number == 0))
+        {
+            await Burst.GatherAsync(Knows, cancellationToken).ConfigureAwait(false);
+            orders = await GatherAsync(cancellationToken).ConfigureAwait(false);
+        }
         var register = RegisterFor(orders);
         if (orders.Exists(order => order.Number == 0))
         {
@@ -94,16 +119,30 @@ internal sealed partial class RefoldJob
             _waits = 0;
         }
         await register.RefreshAsync(orders, cancellationToken).ConfigureAwait(false);
-        var round = new RefoldRound(_host, _projections, register, orders.Count > 0);
+        var round = new RefoldRound(_host, _projections, register, orders.Count > 0) { Job = job, Searched = Searched };
         if (register.Numbers.Last > 0)
         {
             job.Progress.Begin("refolding read models after a removal");
-            await round.RunAsync(_followers, _unpurged, job, cancellationToken).ConfigureAwait(false);
+            await round.RunAsync(_followers, _unpurged, cancellationToken).ConfigureAwait(false);
         }
         _unpurged.IntersectWith(_projections.Sets);
         _followers = round.Followers;
         Publish(round, orders);
         return NextAfter(round, orders);
+    }
+
+    private async ValueTask<List<FollowedOrder>> GatherAsync(CancellationToken cancellationToken)
+    {
+        List<FollowedOrder>? orders;
+        while ((orders = TakeOrders()) is null)
+            await _host.Scheduler.DelayAsync(s_gathering, _host.Time, cancellationToken).ConfigureAwait(false);
+        return orders;
+    }
+
+    private bool Knows(Guid token)
+    {
+        lock (_lock)
+            return _orders.ContainsKey(token);
     }
 
     /// <returns>Null if more have arrived since the last call, so that further ones may follow.</returns>
@@ -152,8 +191,6 @@ internal sealed partial class RefoldJob
         }
         if (hasChanged)
             _changed();
-        if (orders.Count == 0)
-            Log([.. round.Followers.Where(each => each.IsStale).Select(each => each.Obstacle).OfType<string>()]);
     }
 
     private NextRun NextAfter(RefoldRound round, List<FollowedOrder> orders)
@@ -164,17 +201,6 @@ internal sealed partial class RefoldJob
         _waits = 0;
         var standsIn = _projections.Sets.Select(set => set.Models.Opening.Value).OfType<OpenProjections>()
             .SelectMany(RefoldRound.BuildsOf).Any(build => build.Sites.Any(site => site.IsStandIn));
-        return standsIn ? NextRun.After(s_standInPause) : NextRun.WhenWoken;
+        return round.IsWatching ? NextRun.After(s_watchPause) : standsIn ? NextRun.After(s_standInPause) : NextRun.WhenWoken;
     }
-
-    /// <summary>An order that waits reports its obstacles itself.</summary>
-    private void Log(List<string> obstacles)
-    {
-        foreach (var obstacle in obstacles.Except(_logged))
-            LogStale(_logger, obstacle);
-        _logged = obstacles;
-    }
-
-    [LoggerMessage(1373, LogLevel.Warning, "A read model has missed a removal. {Reason}")]
-    private static partial void LogStale(ILogger logger, string reason);
 }

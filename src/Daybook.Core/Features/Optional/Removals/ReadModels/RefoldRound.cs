@@ -1,4 +1,5 @@
 using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 using Daybook.Jobs;
 using Daybook.Ledgers;
 using Daybook.Projections;
@@ -22,7 +23,17 @@ internal sealed class RefoldRound(RemovalHost host, BookProjections projections,
 
     private long _rested;
 
+    /// <summary>Paces the reads.</summary>
+    public required Job Job { get; init; }
+
+    public required SearchedLedgers Searched { get; init; }
+
     public bool HasOrders => hasOrders;
+
+    public IPartitionClient Partitions => host.Partitions;
+
+    /// <summary>Whether a build that another process refolds must be looked at again.</summary>
+    public bool IsWatching { get; private set; }
 
     public BookModel Model { get; } = host.Services.Models.Now;
 
@@ -48,6 +59,17 @@ internal sealed class RefoldRound(RemovalHost host, BookProjections projections,
     public Func<PartitionId, bool> PartitionsOf(HostedBuild build) =>
         IsShared(build) || !build.Context.Site.IsSpread ? static _ => true : Owned.Contains;
 
+    public JournalGaps NewGaps() => new(host.Storage.Value!, Searched);
+
+    /// <summary>Rests after each stretch of work, so that commands keep most of the processor and the store.</summary>
+    public async ValueTask PaceAsync(CancellationToken cancellationToken)
+    {
+        if (host.Time.GetElapsedTime(_rested) < s_stretch)
+            return;
+        await Job.Pace.RestAsync(cancellationToken).ConfigureAwait(false);
+        _rested = host.Time.GetTimestamp();
+    }
+
     /// <summary>Calls a sink that may not respond.</summary>
     public async ValueTask<T> WithinPatienceAsync<T>(Func<CancellationToken, ValueTask<T>> call, CancellationToken cancellationToken)
     {
@@ -65,10 +87,9 @@ internal sealed class RefoldRound(RemovalHost host, BookProjections projections,
 
     /// <param name="earlier">The followers of the last round.</param>
     /// <param name="unpurged">The sinks that may keep the bytes of deleted rows. It is updated.</param>
-    /// <param name="job">Paces the scans.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public async ValueTask RunAsync(
-        IReadOnlyList<BuildFollower> earlier, HashSet<ProjectionSet> unpurged, Job job, CancellationToken cancellationToken)
+        IReadOnlyList<BuildFollower> earlier, HashSet<ProjectionSet> unpurged, CancellationToken cancellationToken)
     {
         var sets = new List<(ProjectionSet Set, OpenProjections Open)>();
         foreach (var set in projections.Sets.Where(HasReadModels))
@@ -81,10 +102,19 @@ internal sealed class RefoldRound(RemovalHost host, BookProjections projections,
             var open = set.Models.Opening.Value!;
             sets.Add((set, open));
             Followers.AddRange(BuildsOf(open).Where(IsDoneHere).Select(build =>
-                earlier.FirstOrDefault(each => each.Build == build) ?? new(build, open.Gates[build.Name], register, host.Time)));
+                earlier.FirstOrDefault(each => each.Build == build) ?? new(build, register, host.Time)));
         }
         await Task.WhenAll(Followers.Select(each => each.LookAsync(this, cancellationToken))).ConfigureAwait(false);
-        await RefoldAsync(job, cancellationToken).ConfigureAwait(false);
+        if (register.IsStored)
+            await InspectAsync([.. sets.SelectMany(each => BuildsOf(each.Open))], cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await RefoldAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            Followers.ForEach(follower => follower.EndRound());
+        }
         foreach (var (set, open) in sets)
             await CleanAsync(set, open, unpurged, cancellationToken).ConfigureAwait(false);
     }
@@ -92,28 +122,52 @@ internal sealed class RefoldRound(RemovalHost host, BookProjections projections,
     private bool IsDoneHere(HostedBuild build) =>
         IsShared(build) ? Owned.Contains(default) || build.Sites.Any(site => site.IsStandIn) : Owned.Count > 0;
 
-    private async ValueTask RefoldAsync(Job job, CancellationToken cancellationToken)
+    /// <summary>While an order waits here, no build counts as having missed it, so the order is not held up for a look.</summary>
+    private async ValueTask InspectAsync(List<HostedBuild> builds, CancellationToken cancellationToken)
+    {
+        var watched = builds.FindAll(build => !IsDoneHere(build));
+        var missed = new MissedRemovals(host);
+        IsWatching = watched.Count > 0;
+        if (hasOrders)
+            return;
+        try
+        {
+            var stale = Followers.Where(each => each.IsStale).Select(each => each.Build);
+            await WithinPatienceAsync(token => missed.InspectAsync(stale, register.Numbers, token), cancellationToken)
+                .ConfigureAwait(false);
+            IsWatching = await WithinPatienceAsync(token => missed.InspectAsync(watched, register.Numbers, token), cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (DaybookException)
+        {
+            // The runners report an outage of the sink, and a later round looks again.
+        }
+    }
+
+    private async ValueTask RefoldAsync(CancellationToken cancellationToken)
     {
         var stale = Followers.FindAll(each => each.IsStale);
-        var gaps = new JournalGaps(host.Storage.Value!);
+        var gaps = NewGaps();
+        Job.Pace.Begin();
+        _rested = host.Time.GetTimestamp();
         foreach (var follower in stale)
         {
             var share = Math.Min(follower.Build.Context.Memory.Budget / 8, MostBytes) / stale.Count;
-            await follower.BeginAsync(gaps, share, cancellationToken).ConfigureAwait(false);
+            await follower.BeginAsync(this, gaps, share, cancellationToken).ConfigureAwait(false);
         }
         while (stale.FindAll(each => each.Replay is not null) is [_, ..] folding)
         {
             foreach (var view in folding.Select(each => each.Replay!).GroupBy(replay => replay.IsByRecord))
-                await ScanAsync([.. view], job, cancellationToken).ConfigureAwait(false);
-            var afterScan = new JournalGaps(host.Storage.Value!);
+                await ScanAsync([.. view], cancellationToken).ConfigureAwait(false);
+            var afterScan = NewGaps();
             foreach (var follower in folding)
-                await follower.FinishAsync(afterScan, cancellationToken).ConfigureAwait(false);
+                await follower.FinishAsync(this, afterScan, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private async ValueTask ScanAsync(List<BuildReplay> replays, Job job, CancellationToken cancellationToken)
+    private async ValueTask ScanAsync(List<BuildReplay> replays, CancellationToken cancellationToken)
     {
-        job.Pace.Begin();
+        Job.Pace.Begin();
         _rested = host.Time.GetTimestamp();
         try
         {
@@ -122,14 +176,6 @@ internal sealed class RefoldRound(RemovalHost host, BookProjections projections,
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             replays.ForEach(replay => replay.Failure ??= e);
-        }
-
-        async ValueTask PaceAsync(CancellationToken token)
-        {
-            if (host.Time.GetElapsedTime(_rested) < s_stretch)
-                return;
-            await job.Pace.RestAsync(token).ConfigureAwait(false);
-            _rested = host.Time.GetTimestamp();
         }
     }
 

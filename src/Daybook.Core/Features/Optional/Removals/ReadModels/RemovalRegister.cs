@@ -14,18 +14,27 @@ internal sealed class RemovalRegister(RemovalHost host, bool isStored)
     /// <summary>As of the last <see cref="RefreshAsync"/>.</summary>
     public RemovalNumbers Numbers { get; private set; } = RemovalNumbers.None;
 
+    public RemovalHistory History { get; } = new();
+
     /// <summary>Reads the numbers, and adds the orders that have none.</summary>
     public async ValueTask RefreshAsync(List<FollowedOrder> orders, CancellationToken cancellationToken)
     {
         var coordinator = host.Storage.Value!.Coordinator;
         var added = orders.FindAll(order => order.Number == 0);
+        var former = Numbers;
+        var beforeAdding = former;
         Numbers = !isStored ? Add(Numbers)
             : added.Count > 0 ? await RemovalNumbers.ChangeAsync(coordinator, Add, cancellationToken).ConfigureAwait(false)
             : await RemovalNumbers.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false);
         added.ForEach(order => order.Number = Numbers.Last);
+        History.Note(former, beforeAdding, orders);
+        History.Note(beforeAdding, Numbers, orders);
 
-        RemovalNumbers Add(RemovalNumbers found) =>
-            found.With(added.Select(order => (order.Token, order.Changes)), host.Services.Time.GetUtcNow());
+        RemovalNumbers Add(RemovalNumbers found)
+        {
+            beforeAdding = found;
+            return found.With(added.Select(order => (order.Token, order.Changes)), host.Services.Time.GetUtcNow());
+        }
     }
 
     /// <summary>The last removal that a build has followed, given what its sink has stored.</summary>
