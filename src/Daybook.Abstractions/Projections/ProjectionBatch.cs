@@ -59,7 +59,7 @@ public readonly record struct ProjectedEvent(object Body, RecordedEvent Recorded
     /// <summary>Keys with these prefixes look like a tenant's, but are ordinary keys in this book; null for none.</summary>
     internal IReadOnlyList<string>? AllowedPrefixes { get; init; }
 
-    /// <summary>Whether it is a notice that the consumer may not know.</summary>
+    /// <summary>Whether it is a notice that the consumer may not know. A projection that fails at it passes over it.</summary>
     internal bool IsTentative { get; init; }
 
     /// <summary>Whether it is the deletion of a tenant that the code of a document projection handles.</summary>
