@@ -68,6 +68,24 @@ public sealed class NoticeDeliveryTests
     }
 
     [Fact]
+    public async Task Reaction_that_takes_every_event_and_fails_at_a_redaction_does_not_pass_it()
+    {
+        var module = AssemblyBuilder.DefineDynamicAssembly(new AssemblyName("Throwing"), AssemblyBuilderAccess.Run)
+            .DefineDynamicModule("Throwing");
+        var builder = Builder();
+        new Combination(ConsumerKind.Reaction, typeof(Ways.ThrowsInHandler), null, null, null).Generate(module, "throwing").Add(builder);
+        await using var book = await builder.OpenAsync(logging: _bed.Log);
+        await PayAsync(book, "order/1");
+
+        await RedactAsync(book, "order/1");
+
+        await Wait.UntilAsync(
+            () => book.Projections.Status.Any(status => status.ParkedAt?.Type == Ways.Redacted
+                && status.Error?.Contains("add [ReceivesEngineEvents]", StringComparison.Ordinal) == true),
+            "it parks");
+    }
+
+    [Fact]
     public async Task Declaration_of_an_event_of_the_application_fails_the_start()
     {
         var error = await Assert.ThrowsAsync<DaybookException>(
@@ -86,6 +104,7 @@ public sealed class NoticeDeliveryTests
             : [null]
         let each = new Combination(kind, way, categories, types, receives)
         where (each.IsProjection || (categories ?? types) is null) && (kind != ConsumerKind.Outlet || way.GetMethod("Handles") is null)
+        where each.IsProjection || way != typeof(Ways.ThrowsInHandler) // a reaction parks
         select each;
 
     private static bool IsUnsureAndTakesAll(Type way) => way == typeof(Ways.DelegateInHandler) || way == typeof(Ways.ThrowsInHandler);

@@ -44,11 +44,6 @@ internal static partial class ProjectionLog
         "add [ReceivesEngineEvents(typeof(EventRedacted))] to it, or [ReceivesEngineEvents] for none")]
     internal static partial void MayHandleRedactions(this ILogger logger, string consumer);
 
-    [LoggerMessage(1541, LogLevel.Warning,
-        "'{Consumer}' threw {Error} at the EventRedacted at {Position}, and continues without it. If it should handle redactions, fix " +
-        "it, add [ReceivesEngineEvents(typeof(EventRedacted))], and remove the old value. Otherwise add [ReceivesEngineEvents]")]
-    internal static partial void PassedOverRedaction(this ILogger logger, string consumer, Position position, string error);
-
     [LoggerMessage(1340, LogLevel.Warning,
         "The sink has lost commits of {Projection} on partition {Partition}, which goes back from offset {From} to {To}")]
     internal static partial void RolledBack(this ILogger logger, string projection, PartitionId partition, JournalOffset from,

@@ -96,16 +96,11 @@ internal sealed class ProjectionRunner(BatchSource source)
         return step;
     }
 
-    /// <summary>Whether the failed event is a notice that the projection may not know. If so, the next read leaves it out.</summary>
-    private bool IsParkedAtTentativeNotice()
-    {
-        if (_setup.Machine.ParkedAt is not { } failed || _setup.Audience.Handles.HasFlag(HandledRemovals.Redaction)
-            || _setup.Audience.Probe?.Excuse(failed) != true)
-            return false;
-        var error = _setup.Machine.Error!.GetBaseException();
-        _setup.Context.Logger.PassedOverRedaction(_setup.Writer.Projection.Name, failed.Position, error.GetType().Name);
-        return true;
-    }
+    /// <summary>Whether the failed event is a notice that the projection may not know. If so, the next read leaves it out, because
+    /// the redaction refolds the read model. Other consumers stay parked.</summary>
+    private bool IsParkedAtTentativeNotice() =>
+        _setup.Machine.ParkedAt is { } failed && _setup.Writer is not ISideEffect
+        && !_setup.Audience.Handles.HasFlag(HandledRemovals.Redaction) && _setup.Audience.Probe?.Excuse(failed) == true;
 
     private async ValueTask<RunnerInput> TryAsync(RunnerStep step, CancellationToken stop)
     {

@@ -71,12 +71,14 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         }
         catch (Exception e) when (projected.IsTentative && !cancellationToken.IsCancellationRequested && RejectsNotice(e, delivery))
         {
-            logger().PassedOverRedaction(ProjectionId.ReactionPrefix + name, projected.Recorded.Position, e.GetType().Name);
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"The reaction threw at an EventRedacted, which it gets since it takes every event: {ExceptionText.Of(e).TrimEnd('.')}. " +
+                "If it keeps copies of events, handle that notice. Otherwise add [ReceivesEngineEvents] to its class.", e);
         }
         await LogUnrecordedAsync(context, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>A reaction that calls every error transient would otherwise retry a notice that it does not know for ever.</summary>
+    /// <summary>A reaction that calls every error transient gets the remedy from its second attempt on.</summary>
     private bool RejectsNotice(Exception error, Delivery delivery) =>
         !TransientErrors.Is(error) && (delivery.Attempts > 1 || !reaction.IsTransient(error));
 
