@@ -60,6 +60,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["promote"] = new PromoteScenario(),
     ["repartition"] = new RepartitionScenario(),
     ["project-catchup"] = new ProjectCatchupScenario(),
+    ["refold"] = new RefoldScenario(),
     ["project-tail"] = new ProjectTailScenario(),
     ["subscribe"] = new SubscribeScenario(),
     ["reaction"] = new ReactionScenario(),
