@@ -64,4 +64,7 @@ public readonly record struct ProjectedEvent(object Body, RecordedEvent Recorded
 
     /// <summary>Whether it is the deletion of a tenant that the code of a document projection handles.</summary>
     internal bool IsHandledDeletion { get; init; }
+
+    /// <summary>Whether it changes when another subject than its stream is forgotten.</summary>
+    internal bool HasOtherSubject { get; init; }
 }

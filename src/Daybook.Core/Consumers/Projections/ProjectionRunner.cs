@@ -96,9 +96,10 @@ internal sealed class ProjectionRunner(BatchSource source)
         return step;
     }
 
-    /// <summary>Whether the failed event is a notice that the projection may not know. If so, the next read leaves it out. That is safe
-    /// only for a read model that the redaction refolds.</summary>
-    private bool IsParkedAtTentativeNotice() => _setup.Machine.ParkedAt is { } failed && !_setup.Writer.Projection.IsReaction
+    /// <summary>Whether the failed event is a notice that the projection may not know. If so, the next read leaves it out, because
+    /// the redaction refolds the read model. Other consumers stay parked.</summary>
+    private bool IsParkedAtTentativeNotice() =>
+        _setup.Machine.ParkedAt is { } failed && _setup.Writer is not ISideEffect
         && !_setup.Audience.Handles.HasFlag(HandledRemovals.Redaction) && _setup.Audience.Probe?.Excuse(failed) == true;
 
     private async ValueTask<RunnerInput> TryAsync(RunnerStep step, CancellationToken stop)
