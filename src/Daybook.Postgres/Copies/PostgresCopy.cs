@@ -29,12 +29,10 @@ public static class PostgresCopy
     /// <param name="options">The database. The original must never run again.</param>
     /// <param name="cancellationToken">Cancels the operation. It can be repeated.</param>
     /// <exception cref="DaybookException">There is no book, or the server cannot be written to.</exception>
-    public static async Task AdoptAsync(PostgresOptions options, CancellationToken cancellationToken = default)
+    public static Task AdoptAsync(PostgresOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var unguarded = options with { MustExist = true, SkipsServerChecks = true };
-        await using var coordinator = await PostgresCoordinator.OpenAsync(unguarded, cancellationToken).ConfigureAwait(false);
-        await BookSeparation.AdoptAsync(coordinator, cancellationToken).ConfigureAwait(false);
+        return PostgresFailover.AdoptCopyAsync(options, cancellationToken);
     }
 
     /// <summary>Separates a copy, with a look at its records before they change.</summary>

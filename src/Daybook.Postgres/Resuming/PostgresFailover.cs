@@ -1,3 +1,6 @@
+using Daybook.Coordination;
+using Daybook.Postgres.Coordination;
+
 namespace Daybook.Postgres.Store;
 
 /// <summary>Lets an operator continue a book that has stopped because its database may have lost acknowledged commits.</summary>
@@ -33,13 +36,21 @@ public static class PostgresFailover
     private static Task AcceptAsync(StoreServer server, ServerCheck check, ServerFacts facts, CancellationToken cancellationToken) =>
         new LossAcceptance(server, check, facts).RunAsync(cancellationToken);
 
+    /// <summary>Records that a copy of the database replaces its original.</summary>
+    internal static async Task AdoptCopyAsync(PostgresOptions options, CancellationToken cancellationToken)
+    {
+        var unguarded = options with { MustExist = true, SkipsServerChecks = true };
+        await using var coordinator = await PostgresCoordinator.OpenAsync(unguarded, cancellationToken).ConfigureAwait(false);
+        await BookSeparation.AdoptAsync(coordinator, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>The operator has said that copied tables replace the original, so the book does not ask that again.</summary>
     private static async Task ConfirmAsync(StoreServer server, ServerCheck check, ServerFacts facts, CancellationToken cancellationToken)
     {
         if (facts.IsLost)
             throw FailoverErrors.Lost(server);
         if (facts.Change is ServerChange.Tables or ServerChange.Cluster)
-            await PostgresCopy.AdoptAsync(server.Options, cancellationToken).ConfigureAwait(false);
+            await AdoptCopyAsync(server.Options, cancellationToken).ConfigureAwait(false);
         await check.AdoptAsync(facts, cancellationToken).ConfigureAwait(false);
     }
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Tests.Reactions;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Reactions;
@@ -81,7 +82,7 @@ public sealed class StuckProjectionTests : IDisposable
             return new MemoryProjectionWriter<Tally>(new Stuck(this));
         var writer = new RegisteredReaction(ProjectionId.OfReaction(typeof(Stuck)), new Stuck(this), ReactionStart.Beginning,
             new MemoryProjections().Checkpoints(name), TimeProvider.System, Scheduler.ThreadPool);
-        writer.Bind(null!);
+        writer.Bind(NoBook.Instance);
         return writer;
     }
 

@@ -17,7 +17,7 @@ internal sealed class ReactionRuns : IAsyncDisposable
     {
         Progress = new FaultyCheckpoints((sink ?? new MemoryProjections()).Checkpoints(Name));
         Writer = new RegisteredReaction(ProjectionId.OfReaction(typeof(Recorder)), Recorder, start, Progress, Time, Scheduler.ThreadPool);
-        Writer.Bind(null!);
+        Writer.Bind(NoBook.Instance);
         Host = new ProjectionHost([Writer, .. others], MemoryEventFeed.Decoder, new ProjectionOptions(), Time, new Random(1));
     }
 

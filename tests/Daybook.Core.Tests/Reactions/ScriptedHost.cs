@@ -36,7 +36,7 @@ internal sealed class ScriptedHost(Script script)
         var scheduler = script.Scheduler;
         var writer = new RegisteredReaction(
             ProjectionId.OfReaction(typeof(Scripted)), new Scripted(script), ReactionStart.Beginning, Progress, scheduler.Time, scheduler);
-        writer.Bind(null!);
+        writer.Bind(NoBook.Instance);
         _host = new ProjectionHost([writer], Decoder, null, scheduler.Time, scheduler.NewRandom(), null, scheduler);
         await _host.AttachAsync(Feed);
     }

@@ -115,6 +115,7 @@ public sealed class CommandDeadlineTests : IPartitionNetwork
         for (var number = 0; number < _books.Length; number++)
         {
             var builder = Books.Builder(_ledgers, coordinator, o => (o.Partitions, o.RequestTimeout) = (2, s_timeout))
+                .Configure(o => o.CommandIdScope = CommandIdScope.Automatic) // with a claim, the commands would wait before their locks
                 .UseScheduler(_scheduler);
             builder.Setup.UseSeams(_ => new BookSeams { Network = this });
             var book = _books[number] = builder.Start(time: _scheduler.Time);

@@ -10,6 +10,10 @@ namespace Daybook.Orleans.Tests.Invariants;
 /// <summary>Silos that believe in a lease that another process has.</summary>
 public sealed class LeasesOnSilosTests(ITestOutputHelper output) : TwoSilos(output)
 {
+    /// <summary>A command that claims its id would fail at the id's home, before it reaches its own partition.</summary>
+    protected override void Configure(DaybookBuilder book) =>
+        base.Configure(book.Configure(options => options.CommandIdScope = CommandIdScope.Automatic));
+
     [Fact]
     public async Task F1_J3_J5_J9_silo_that_has_not_noticed_the_loss_of_its_leases_acknowledges_nothing()
     {

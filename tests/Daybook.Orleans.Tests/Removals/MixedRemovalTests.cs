@@ -109,7 +109,8 @@ public sealed class MixedRemovalTests
         async Task ExpectAsync(Book book, string projection, string query, IReadOnlyList<SaleLine> lines)
         {
             await book.Projections.EnsureCaughtUpAsync(projection);
-            await using var rows = direct.CreateCommand($"select string_agg(line, ' ' order by line collate \"C\") from ({query}) q (line)");
+            await using var rows = direct.CreateCommand(
+                $"select string_agg(line, ' ' order by line collate \"C\") from ({query}) q (line)");
             Assert.Equal(Takings.Of(lines), await rows.ExecuteScalarAsync() as string ?? "");
         }
     }

@@ -2,7 +2,6 @@ using System.ComponentModel.DataAnnotations;
 using Daybook.Embedded;
 using Daybook.EntityFrameworkCore;
 using Daybook.Postgres.Tables;
-using Daybook.Postgres.Tests.Builds;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
 using Daybook.Servers;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Daybook.Coordination;
-using Daybook.Reactions;
 
 namespace Daybook.Core.Log;
 

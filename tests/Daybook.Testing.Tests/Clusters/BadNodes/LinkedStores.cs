@@ -19,6 +19,9 @@ internal sealed class LinkedKeys(ISubjectKeyStore store, SimulatedLink link, Sch
     public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken) =>
         link.ForWrite().CallAsync(process, () => store.EraseAsync(subject, at, cancellationToken), cancellationToken);
 
+    public ValueTask DeleteAsync(IReadOnlyCollection<string> subjects, DateTimeOffset at, CancellationToken cancellationToken) =>
+        link.ForWrite().CallAsync(process, () => store.DeleteAsync(subjects, at, cancellationToken), cancellationToken);
+
     public ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken) =>
         link.CallAsync(process, () => store.ListAsync(after, cancellationToken), cancellationToken);
 

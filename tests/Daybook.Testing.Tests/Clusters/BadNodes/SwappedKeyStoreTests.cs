@@ -40,7 +40,7 @@ public sealed class SwappedKeyStoreTests
 
     private sealed class SwappedKeys : ISubjectKeyStore
     {
-        public required ISubjectKeyStore Store { get; set; }
+        public required MemorySubjectKeyStore Store { get; set; }
 
         public bool IsShared => true;
 

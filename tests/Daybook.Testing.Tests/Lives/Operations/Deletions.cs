@@ -31,19 +31,19 @@ internal sealed class Deletions(Life life)
 
     public async Task<bool> RunAsync(Random random)
     {
+        var removal = new Redactions(life);
+        await removal.AllowForceAsync(random);
         await FillAsync(random);
         StreamId[] streams = [new($"account/{Key}"), new($"alarm/{Key}")];
         Expect("is found before its deletion", true, await SearchAsync() != "");
         var balance = await BalanceAsync(Partner);
-        var client = new DeletionClient(Deployment.Book.Client, TenantScope.Named(s_scope.Tenant!));
-        var removal = new Redactions(life);
         var paying = Task.WhenAll(Enumerable.Range(0, random.Next(12)).Select(PayAsync));
-        await client.PlaceAsync(client.Plan(streams, user: null, force: removal.NeedsForce), default);
+        await PlaceAsync(streams, removal.NeedsForce);
         balance += (await paying).Sum();
         await Deployment.Scheduler.YieldAsync();
         for (var left = random.Next(3); left > 0; left--)
             await removal.InterruptAsync(random);
-        await removal.FinishAsync(random);
+        await removal.FinishAsync(random, () => PlaceAsync(streams, force: true));
         Expect("is still in", "", await SearchAsync());
         Expect("balance", null, await BalanceAsync(Key));
         Expect("balance of its partner", balance, await BalanceAsync(Partner));
@@ -52,6 +52,12 @@ internal sealed class Deletions(Life life)
         _deleted++;
         await FillAsync(random);
         return true;
+    }
+
+    private ValueTask PlaceAsync(StreamId[] streams, bool force)
+    {
+        var client = new DeletionClient(Deployment.Book.Client, TenantScope.Named(s_scope.Tenant!));
+        return client.PlaceAsync(client.Plan(streams, user: null, force), default);
     }
 
     /// <summary>A restore may bring back an earlier deletion's key, but never one that is not deleted yet.</summary>

@@ -32,8 +32,16 @@ internal sealed class Redactions(Life life)
         return string.Join(", ", search.Places.Except(deployment.ObjectsOfCopies.Select(name => $"object {name}")));
     }
 
+    /// <summary>Only a finalized book can force a removal past a read model.</summary>
+    public async Task AllowForceAsync(Random random)
+    {
+        if (NeedsForce)
+            await new Levels(life).FinalizeAsync(random);
+    }
+
     public async Task<bool> RunAsync(Random random)
     {
+        await AllowForceAsync(random);
         await life.Clients.WorkAsync(random);
         var charges = life.Expected.Features.OfType<Tenants>().SelectMany(tenants => tenants.Models).OfType<Cards>()
             .OrderBy(cards => cards.Scope.Tenant, StringComparer.Ordinal)
@@ -90,10 +98,14 @@ internal sealed class Redactions(Life life)
     }
 
     /// <summary>Clients keep copying the card from its states for as long as those have it.</summary>
-    public async Task FinishAsync(Random random)
+    /// <param name="random">Makes the choices.</param>
+    /// <param name="force">Repeats a deletion that waits for a stopped consumer.</param>
+    public async Task FinishAsync(Random random, Func<ValueTask>? force = null)
     {
-        for (var round = 0; await Deployment.Book.Client.Removals.ListAsync(default) is [_, ..]; round++)
+        for (var round = 0; await Deployment.Book.Client.Removals.ListAsync(default) is [var first, ..]; round++)
         {
+            if (force is not null && first.Error?.Contains("has not handled all events", StringComparison.Ordinal) == true)
+                await force();
             await Deployment.Scheduler.YieldAsync();
             if (round < 2)
                 await life.Clients.WorkAsync(random);

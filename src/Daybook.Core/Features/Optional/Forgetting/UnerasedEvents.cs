@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;
 
@@ -13,6 +15,12 @@ internal sealed class UnerasedEvents(Book book)
     private const string Reason = "Its data subject was forgotten";
     private const int RecordsAtOnce = 512;
     private const int PartitionsAtOnce = 8;
+
+    /// <summary>Callers take turns, so that each starts from what the last has found.</summary>
+    private readonly AsyncLock _turn = new(book.Scheduler);
+
+    /// <summary>The last result for each partition, and how many more records it spares than the stored one.</summary>
+    private readonly ConcurrentDictionary<PartitionId, (ExposedSpans Spans, long Unsaved)> _last = new();
 
     /// <summary>Plans the redactions of plain values, and reports what none can remove.</summary>
     public async ValueTask<List<RedactionRequest>> PlanAsync(
@@ -62,6 +70,7 @@ internal sealed class UnerasedEvents(Book book)
         if (codec.Personal.Types.Count == 0)
             return found;
         var marks = MarksOf(codec.Personal.Types);
+        using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         foreach (var some in book.Client.Partitions.Map.All.Chunk(PartitionsAtOnce))
         {
             var searches = some.Select(partition => SearchAsync(partition, codec, marks, subject, cancellationToken));
@@ -88,10 +97,10 @@ internal sealed class UnerasedEvents(Book book)
         var found = new List<(RecordedEvent, string[])>();
         var partitions = book.Client.Partitions;
         var coordinator = await book.Checked.CoordinatorAsync(cancellationToken).ConfigureAwait(false);
-        var known = await ExposedSpans.ReadAsync(coordinator, partition, marks, cancellationToken).ConfigureAwait(false);
+        var (known, unsaved) = _last.TryGetValue(partition, out var last) && last.Spans.Marks == marks ? last
+            : (await ExposedSpans.ReadAsync(coordinator, partition, marks, cancellationToken).ConfigureAwait(false), 0);
         var range = await partitions.RecordedRangeAsync(partition, cancellationToken).ConfigureAwait(false);
         var searched = ExposedSpans.None(marks) with { Next = range.End.Value };
-        var clean = 0L;
         foreach (var span in known.Within(range.Start.Value, range.End.Value))
         {
             for (var next = span.First; next < span.Next;)
@@ -105,12 +114,14 @@ internal sealed class UnerasedEvents(Book book)
                 if (exposes)
                     searched.Add(read);
                 else
-                    clean += read.Next - read.First;
+                    unsaved += read.Next - read.First;
                 next = read.Next;
             }
         }
-        if (clean >= RecordsAtOnce && await book.Removals.Host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false))
+        var saves = unsaved >= RecordsAtOnce && await book.Removals.Host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
+        if (saves)
             await searched.WriteAsync(coordinator, partition, cancellationToken).ConfigureAwait(false);
+        _last[partition] = (searched, saves ? 0 : unsaved);
         return found;
 
         bool Exposes(RecordedEvent recorded)

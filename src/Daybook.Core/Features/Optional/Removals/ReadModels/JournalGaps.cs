@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text;
 using Daybook.Core.Log;
 using Daybook.Jobs;
-using Daybook.Ledgers;
 using Daybook.Projections;
 
 namespace Daybook.Core.Features;
