@@ -81,7 +81,7 @@ public sealed partial class TenantMoveTests(ExportedClubs clubs) : IClassFixture
     {
         string[] export = ["export", "--book", clubs["tenant"], "--tenant", "north", .. Files];
         await ExpectAsync(0, "Wrote", export);
-        var set = JsonElement.Parse(File.ReadLines(_folder["file"]).First(line => line.Contains("fired0", StringComparison.Ordinal)));
+        var set = JsonElement.Parse(File.ReadLines(_folder["file"]).First(line => line.Contains("\"fired\"", StringComparison.Ordinal)));
         await ExpectAsync(0, "Wrote", [.. export, "--before", $"{set.GetProperty("time").GetDateTimeOffset().AddTicks(1):O}"]);
         await ExpectAsync(0, "already had 0.", [.. Import, _folder["book"]]);
 

@@ -1,5 +1,8 @@
+using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Streams;
+using Daybook.Servers;
 using Daybook.Testing;
 using Xunit.Abstractions;
 
@@ -39,8 +42,19 @@ public sealed class RefoldCostTests(ITestOutputHelper output)
         Assert.InRange(one, Buyers / 2, 2 * Buyers);
         Assert.InRange(many, 0, 1.5 * one);
 
-        static Task ForgetAsync(Book book, int count) =>
-            Task.WhenAll(Enumerable.Range(0, count).Select(number => book.PersonalData.ForgetAsync(new($"buyer/b{number}")).AsTask()));
+        // All orders are stored before the worker learns of any, however slow the machine is.
+        static async Task ForgetAsync(Book book, int count)
+        {
+            var storage = book.Storage.Value!;
+            var store = new RemovalStore(storage.Coordinator, book.Client.Partitions.Map);
+            for (var number = 0; number < count; number++)
+            {
+                var order = new ForgettingPlan($"buyer/b{number}").ToOrder() with { Token = Guid.NewGuid(), Book = storage.Id };
+                await store.TryPlaceAsync(order, default);
+            }
+            book.Removals.Wake();
+            await Wait.UntilAsync(async () => await store.ListAsync(default) is [], "the orders are complete");
+        }
     }
 
     private async Task<double> ExtraReadsAsync(int buyers, Func<DaybookBuilder, DaybookBuilder> projections, Func<Book, Task> remove)

@@ -11,7 +11,7 @@ internal sealed record AllowedGrowth(string Reason, params string[] Cases)
             "ListTenantsAsync", "tenants list", "streams list", "ledgers list", "export --to {all}"),
         new("It copies or deletes the whole book.",
             "BackUpAsync (first)", "PromoteAsync", "RepartitionAsync", "restore --from {backups} --book {restored}",
-            "repartition --to {larger} --partitions 3", "delete --id {id} --yes"),
+            "repartition --to {larger} --partitions 3 --allow-repeats", "delete --id {id} --yes"),
         new("Its purpose is to check everything that is stored.",
             "BackfillUniqueValuesAsync", "FindMissingSubjectKeysAsync", "FindUnprotectedEventsAsync", "verify", "doctor", "repair"),
         new("It compares the source with all that the book has.", "import jsonl --from {north}"),

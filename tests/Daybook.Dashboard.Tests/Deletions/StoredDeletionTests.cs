@@ -82,11 +82,11 @@ public sealed class StoredDeletionTests : IDisposable
             foreach (var key in "abcdef")
                 await book.SendAsync(new ShowBoth("ann", $"{key}"), new CommandId(Guid.NewGuid()), new() { CorrelationId = "pair" });
         }
-        await ToolAsync("export", "--book", _folder["data"], "--to", _folder["before"], "--copies");
+        await ToolAsync("export", "--book", _folder["data"], "--to", _folder["before"], "--copies", "--drop-pending");
         await using (var book = await At("data").OpenAsync())
             await book.Admin.DeleteAggregatesAsync([s_ann]);
 
-        await ToolAsync("export", "--book", _folder["data"], "--to", _folder["after"], "--copies");
+        await ToolAsync("export", "--book", _folder["data"], "--to", _folder["after"], "--copies", "--drop-pending");
         await ToolAsync("import", "jsonl", "--from", _folder["after"], "--book", _folder["copy"], "--partitions=2");
         var (code, _) = await InProcessTool.ToolAsync("import", "jsonl", "--from", _folder["before"], "--book", _folder["data"]);
 

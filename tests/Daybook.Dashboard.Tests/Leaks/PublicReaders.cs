@@ -128,6 +128,7 @@ internal sealed class PublicReaders(MarkedBook book)
             (List<Outcome.Accepted>, _) => [await book.Control.In(book.Book).OutcomeOfAsync(book.Control.Commands[0].Id)],
             (List<RedactionRequest>, _) => [new RedactionRequest(population.Stream, [1], [new("fee")], "A look")],
             (List<RemovalOptions>, _) => [new RemovalOptions { Force = true }],
+            (List<BookPosition>, "from") => [BookPosition.Beginning],
             (List<int>, "maxRecords") => [10_000],
             (List<string>, "name") => [method.Name == "ParkedAsync" ? Population.Subscription : $"{Guid.NewGuid():N}"],
             (List<string>, "category") => ["firm", "patron", "desk"],

@@ -10,10 +10,6 @@ namespace Daybook.Orleans.Tests.Invariants;
 /// <summary>Silos that believe in a lease that another process has.</summary>
 public sealed class LeasesOnSilosTests(ITestOutputHelper output) : TwoSilos(output)
 {
-    /// <summary>A command that claims its id would fail at the id's home, before it reaches its own partition.</summary>
-    protected override void Configure(DaybookBuilder book) =>
-        base.Configure(book.Configure(options => options.CommandIdScope = CommandIdScope.Automatic));
-
     [Fact]
     public async Task F1_J3_J5_J9_silo_that_has_not_noticed_the_loss_of_its_leases_acknowledges_nothing()
     {
@@ -63,7 +59,11 @@ public sealed class LeasesOnSilosTests(ITestOutputHelper output) : TwoSilos(outp
     }
 
     /// <summary>A test waits for a request to time out. So any other request may time out too, on a busy machine.</summary>
-    protected override void Configure(DaybookBuilder book) => book.Configure(options => options.RequestTimeout = TimeSpan.FromSeconds(3));
+    protected override void Configure(DaybookBuilder book) => book.Configure(options =>
+    {
+        options.RequestTimeout = TimeSpan.FromSeconds(3);
+        options.CommandIdScope = CommandIdScope.Automatic; // a claim would fail before the command reaches its own partition
+    });
 
     private static async Task<Outcome?> TryAsync(Func<ValueTask<Outcome>> send)
     {

@@ -54,9 +54,11 @@ public sealed class MixedRemovalTests
         }
     }
 
-    /// <summary>One replica makes all calls. It crashes by losing the database before it stops, and the other takes over.</summary>
-    [SkippableTheory(typeof(MissingToolException)), InlineData(1, true), InlineData(2, false), InlineData(3, true), Soak]
-    public async Task PostgreSQL_and_the_dashboards_of_two_replicas_keep_no_removed_value(int seed, bool spreads)
+    /// <summary>One replica makes all calls. It crashes by losing the database before it stops, and the other takes over. Table
+    /// and Marten projections refuse removals once any event has expired, so a run has either those or expiry.</summary>
+    [SkippableTheory(typeof(MissingToolException)), Soak]
+    [InlineData(1, true, true), InlineData(2, false, false), InlineData(3, true, false)]
+    public async Task PostgreSQL_and_the_dashboards_of_two_replicas_keep_no_removed_value(int seed, bool spreads, bool expires)
     {
         await using var server = await PostgresServer.StartAsync();
         await using var proxy = FaultProxy.Start(server.Port);
@@ -71,11 +73,13 @@ public sealed class MixedRemovalTests
             CompareOthers = async (book, lines) =>
             {
                 await other.ExpectEntitiesAsync(lines);
-                await ExpectAsync(book, "takings_table", "select id || '|' || amount from daybook.projection_takings_table", lines);
                 await ExpectAsync(book, "takings_raw", "select id || '|' || amount from takings_raw", lines);
+                await ExpectGoneAsync(run, lines, [process, other], search => InTablesAsync(search, direct));
+                if (expires)
+                    return;
+                await ExpectAsync(book, "takings_table", "select id || '|' || amount from daybook.projection_takings_table", lines);
                 await ExpectAsync(book, "takings_marten",
                     "select (document ->> 'Id') || '|' || (document ->> 'Amount') from daybook.projection_takings_marten", lines);
-                await ExpectGoneAsync(run, lines, [process, other], search => InTablesAsync(search, direct));
             },
         };
 
@@ -83,7 +87,7 @@ public sealed class MixedRemovalTests
 
         async ValueTask<Book> OpenAsync()
         {
-            _clock.Ahead += TimeSpan.FromDays(40);
+            _clock.Ahead += TimeSpan.FromDays(expires ? 40 : 0);
             process = await StartAsync(new NpgsqlConnectionStringBuilder(server.ConnectionString) { Port = proxy.Port }.ConnectionString);
             return process.Book;
         }
@@ -96,15 +100,19 @@ public sealed class MixedRemovalTests
             proxy.AcceptConnections();
         }
 
-        Task<MarketProcess> StartAsync(string database) => MarketProcess.StartAsync(
-            book => book.UsePostgres(database, options => options with { RequiresFsync = false }).OnReplicas(options =>
+        Task<MarketProcess> StartAsync(string database) =>
+            MarketProcess.StartAsync(book => Register(book, database), entities => entities.UseNpgsql(database), _clock);
+
+        DaybookBuilder Register(DaybookBuilder book, string database)
+        {
+            book.UsePostgres(database, options => options with { RequiresFsync = false }).AddRawProjection<TakingsRaw>().AddEventsTable()
+                .OnReplicas(options =>
                 {
                     options.SpreadPartitions = spreads;
                     options.Address = IPAddress.Loopback;
-                })
-                .AddTableProjection<TakingsTable, TakingsRow>().AddRawProjection<TakingsRaw>().AddMartenProjection<TakingsDocuments>()
-                .AddEventsTable(),
-            entities => entities.UseNpgsql(database), _clock);
+                });
+            return expires ? book : book.AddTableProjection<TakingsTable, TakingsRow>().AddMartenProjection<TakingsDocuments>();
+        }
 
         async Task ExpectAsync(Book book, string projection, string query, IReadOnlyList<SaleLine> lines)
         {

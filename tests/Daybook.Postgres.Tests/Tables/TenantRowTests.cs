@@ -19,7 +19,7 @@ public sealed class TenantRowTests(SharedPostgres postgres) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [SkippableFact(typeof(MissingToolException))]
-    public async Task Declaring_table_loses_the_rows_of_the_tenant_in_every_build_and_another_is_rebuilt()
+    public async Task Declaring_table_loses_the_rows_of_the_tenant_in_every_build_and_another_is_refolded()
     {
         var database = await postgres.DatabaseAsync();
         await using var book = await Builder().UsePostgresProjections(database).AddTableProjection<ByTenant, TenantRow>()
@@ -38,7 +38,8 @@ public sealed class TenantRowTests(SharedPostgres postgres) : IDisposable
         Assert.Equal("Bergen|1 Oslo|1 Paris|1", await Sql.QueryAsync(database, "select * from daybook.projection_by_city order by 1"));
         Assert.Equal("north-2|1 north-2|2",
             await Sql.QueryAsync(database, "select tenant, sale from daybook.daybook_owners_by_tenant_v1_b1 order by 1, 2"));
-        Assert.Equal("", await Sql.QueryAsync(database, "select relname::text from pg_class where relname like '%by_city_v1_b1'"));
+        Assert.Equal(
+            "", await Sql.QueryAsync(database, "select city from daybook.daybook_owners_by_city_v1_b1 where city in ('Narvik', 'Bodø')"));
     }
 
     [SkippableFact(typeof(MissingToolException))]

@@ -137,6 +137,10 @@ internal abstract class Sample(string folder) : IServiceProvider
                 File.Copy(file, target.FullName);
             }
             Folder = copy.FullName;
+#if !BEFORE_0_7_0
+            if (!IsAllInPostgres)
+                await FolderCopy.AdoptAsync(BookFolder);
+#endif
             await using var book = await OpenAsync();
             return (await DescribeAsync(book), await RetryAsync(book));
         }

@@ -23,9 +23,10 @@ public sealed class LaggingConsumerTests : IDisposable
         await using (var book = await OpenAsync(_books.Book()))
         {
             await JarBooks.FillAsync(book, 1);
+            await Wait.UntilAsync(() => _calls.Count == JarBooks.Jars, "the reaction runs in all partitions");
             await JarBooks.FillAsync(book, Sip.Slow);
             var moving = book.Admin.RepartitionAsync(_books.Book("new"), 3).AsTask();
-            await Wait.UntilAsync(() => _calls.Count == JarBooks.Jars, "the reaction waits for its service");
+            await await Task.WhenAny(moving, Task.Delay(TimeSpan.FromSeconds(1)));
             Assert.False(moving.IsCompleted);
             _isUp.SetResult();
             await moving;

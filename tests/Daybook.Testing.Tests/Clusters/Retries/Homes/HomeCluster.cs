@@ -26,6 +26,8 @@ internal sealed class HomeCluster
 
     public HomeOmission Omission { get; init; }
 
+    public CommandIdScope Scope { get; init; } = CommandIdScope.Book;
+
     /// <summary>Whether the next process of a node claims ids. One of 0.6.0 without the edition does not.</summary>
     public Func<int, bool> IsClaiming { get; set; } = static _ => true;
 
@@ -191,6 +193,7 @@ internal sealed class HomeCluster
             options.CommandRetention = Retention;
             options.CommandWindow = Window;
             options.RequestTimeout = RequestTimeout;
+            options.CommandIdScope = Scope;
         });
         book.Setup.Adjust(seams => seams with
         {

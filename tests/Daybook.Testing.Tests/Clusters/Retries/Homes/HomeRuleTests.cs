@@ -45,7 +45,7 @@ public sealed class HomeRuleTests
     });
 
     [Fact]
-    public void Command_that_is_not_checked_claims_nothing() => new HomeCluster().Run(0, async home =>
+    public void Command_that_is_not_checked_claims_nothing() => new HomeCluster { Scope = CommandIdScope.Automatic }.Run(0, async home =>
     {
         await home.PlaceAsync();
 
