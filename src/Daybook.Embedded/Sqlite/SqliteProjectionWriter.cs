@@ -80,8 +80,11 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter, IRefoldW
         scope => SqliteOrigins.Add(scope.Session, Projection, Checkpoints.HasStarted(scope.Session) ? [] : [KeyOrigins.Start]),
         cancellationToken);
 
-    public ValueTask AddOriginsAsync(IReadOnlyCollection<string> entries, CancellationToken cancellationToken) =>
-        Database.Writes.RunAsync(scope => SqliteOrigins.Add(scope.Session, Projection, entries), cancellationToken);
+    public ValueTask AddOriginsAsync(IReadOnlyCollection<string> entries, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(entries);
+        return Database.Writes.RunAsync(scope => SqliteOrigins.Add(scope.Session, Projection, entries), cancellationToken);
+    }
 
     /// <summary>Makes the table for readers that come before the first start, and checks that they can read it.</summary>
     internal ValueTask CreateTableAsync(CancellationToken cancellationToken) =>

@@ -133,7 +133,9 @@ internal sealed class Fleet(Topology topology, string database) : IAsyncDisposab
             options.SnapshotEvery = 5;
             options.HandlerTimeout = Wait.Limit;
         });
-        return topology == Topology.Silos ? book.OnSilos() : book.OnReplicas(options => options.Address = IPAddress.Loopback);
+        return topology == Topology.Silos
+            ? book.OnSilos().TrustNetwork(OrleansPorts.Silo) // the primary silo lacks the book
+            : book.OnReplicas(options => options.Address = IPAddress.Loopback);
     }
 }
 

@@ -21,6 +21,7 @@ public sealed class RestoredJournalTests : IDisposable
         await RunAsync(5);
         foreach (var part in new[] { "ledgers", "coordination" })
             TemporaryFolder.Replace(Part(part), _folder[$"backup-{part}"]);
+        await FolderCopy.AdoptAsync(_folder["data"]);
 
         await using (var restored = await OpenAsync())
         {
