@@ -52,6 +52,7 @@ internal static class RepartitionExtensions
         {
             Finish = await KeyTransfer.PrepareAsync(keys, target, cancellationToken).ConfigureAwait(false),
             InSink = inSink,
+            IsOpenHere = running is not null,
         };
         running?.Connect(repartition);
         await repartition.RunAsync(new StoredBook(ledgers, records), target.Setup.OpenStoresAsync, cancellationToken)

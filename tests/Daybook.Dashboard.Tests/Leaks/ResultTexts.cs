@@ -46,8 +46,9 @@ internal sealed class ResultTexts
         }
     }
 
-    private static Task<List<T>> TakeAsync<T>(IAsyncEnumerable<T> items, int length) =>
-        items.Take(length).ToListAsync().AsTask().WaitAsync(Wait.Limit);
+    /// <summary>A subscription gives no event before the last one was looked at.</summary>
+    private static Task<List<T>> TakeAsync<T>(IAsyncEnumerable<T> items, int length) => items.Take(length)
+        .Where(item => item is not DeliveredEvent { Recorded: null }).ToListAsync().AsTask().WaitAsync(Wait.Limit);
 
     private void Add(object? value, int depth)
     {

@@ -25,6 +25,9 @@ internal sealed class BookRepartition(
     /// <summary>Returns the checkpoints of reactions in the sink, while the book runs.</summary>
     public Func<Task<IReadOnlyList<ReactionProgress>>>? InSink { private get; set; }
 
+    /// <inheritdoc cref="ConsumerCheck.IsOpenHere"/>
+    public bool IsOpenHere { private get; init; }
+
     /// <summary>Copies the book, or completes a re-partitioning that was interrupted at its last step.</summary>
     /// <param name="from">The book.</param>
     /// <param name="openTarget">Opens the stores of the new book; they are closed again at the end.</param>
@@ -39,7 +42,11 @@ internal sealed class BookRepartition(
         if (!options.AllowsUnmatchedPlacement && !hasEnded)
             await new PlacementCheck(before.Rule, maps.After.Rule).RunAsync(from, before.Count, scheduler, cancellationToken)
                 .ConfigureAwait(false);
-        var consumers = new ConsumerCheck(from, before.Count, scheduler, InSink) { AllowsRepeats = options.AllowsRepeatedEvents };
+        var consumers = new ConsumerCheck(from, before.Count, scheduler, InSink)
+        {
+            AllowsRepeats = options.AllowsRepeatedEvents,
+            IsOpenHere = IsOpenHere,
+        };
         if (!hasEnded)
             await consumers.RunAsync(cancellationToken).ConfigureAwait(false);
         var to = await openTarget(cancellationToken).ConfigureAwait(false);

@@ -27,6 +27,9 @@ internal sealed class ConsumerCheck(
     /// <summary>Whether it checks only the subscriptions that would miss events.</summary>
     public bool AllowsRepeats { get; init; }
 
+    /// <summary>Whether this process has the book open. Not every coordinator names the holders of its leases.</summary>
+    public bool IsOpenHere { get; init; }
+
     /// <summary>Whether consumers may get events at a record.</summary>
     public static bool ShowsEvents(in JournalRecord record) => record is { IsAccepted: true } or { Step: TransactionStep.Committed };
 
@@ -114,7 +117,7 @@ internal sealed class ConsumerCheck(
             var next = checkpoints[(name, partition)].Where(each => each.Value > (state.RepeatsUntil ?? 0)).Append(state.Next).Max();
             var halt = pauses.Find(name) is not null ? "is paused"
                 : state.AbandonedAt is not null ? "is not registered"
-                : await book.HolderOfAsync(partition, token).ConfigureAwait(false) is null ? "is not running"
+                : !IsOpenHere && await book.HolderOfAsync(partition, token).ConfigureAwait(false) is null ? "is not running"
                 : null;
             found.Add(new(name, new(partition, next), halt, NamesPartition: false));
         }
