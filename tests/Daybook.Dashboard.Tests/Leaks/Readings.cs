@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Daybook.Core.Features;
 
 namespace Daybook.Dashboard.Tests.Leaks;
 
@@ -30,14 +31,20 @@ internal sealed class Readings : Dictionary<string, JsonNode?>
         return all;
     }
 
-    /// <summary>The commands of a population's timers, as they are stored.</summary>
-    public static async Task<List<(StreamId Stream, long Version, string Json)>> TimersAsync(Book book, Population population) =>
-    [
-        .. from e in await book.StoredEventsAsync().ToListAsync()
-           from stream in population.Streams
-           where e.Type == "daybook.command-scheduled.v1" && e.Stream == population.Stored(stream)
-           select (stream, e.Version.Value, Encoding.UTF8.GetString(e.Data.Span)),
-    ];
+    /// <summary>The commands of a population's timers, decrypted.</summary>
+    public static async Task<List<(StreamId Stream, long Version, string Json)>> TimersAsync(Book book, Population population)
+    {
+        var timers = new List<(StreamId, long, string)>();
+        foreach (var e in await book.StoredEventsAsync().Where(e => e.Type == "daybook.command-scheduled.v1").ToListAsync())
+        {
+            foreach (var stream in population.Streams.Where(stream => e.Stream == population.Stored(stream)))
+            {
+                var body = await SealedCommands.RevealAsync(book.Model.Codec, e, default);
+                timers.Add((stream, e.Version.Value, Encoding.UTF8.GetString(body.Span)));
+            }
+        }
+        return timers;
+    }
 
     /// <summary>The places that have any of some values.</summary>
     public List<string> With(params string[] values) => [.. Keys.Where(place => Has(this[place], values))];

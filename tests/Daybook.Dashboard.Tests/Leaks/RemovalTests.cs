@@ -63,7 +63,7 @@ public sealed class RemovalTests
         Expect.None(before.OtherChangesIn(after, marked.Name, "creditCard")); // all text of a personal state counts as personal
         await book.FireTimersAsync(marked, book.Control);
         Expect.None(await FindAsync(book, marked.Name));
-        await ExpectIntactAsync(book, control, marked, book.Control);
+        await ExpectIntactAsync(book, control, book.Control); // the subject's timers have lost all their text
     }
 
     [Theory, MemberData(nameof(Deletions))]

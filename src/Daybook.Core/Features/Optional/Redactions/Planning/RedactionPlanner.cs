@@ -34,7 +34,9 @@ internal sealed class RedactionPlanner(
             from each in chosen
             from stream in StreamsOf(each.Event)
             let copy = streams[stream].CopyOf(each.Event, streams[request.Stream.Value])
-            where copy is not null && each.PatchOf(copy).Apply(copy.Data.Span) is not null
+            where copy is not null
+            let body = copy.Type == EngineEvents.Scheduled ? each.Event.Data : copy.Data
+            where each.PatchOf(copy).Apply(body.Span) is not null
             select (Event: copy, Patch: each.PatchOf(copy))).ToList();
         if (copies.Count == 0)
             return (null, new RedactionReport([], []));
@@ -74,6 +76,11 @@ internal sealed class RedactionPlanner(
             var recorded = await partitions.EventAtAsync(request.Stream, version, cancellationToken).ConfigureAwait(false)
                 ?? throw new DaybookException(ErrorCode.InvalidArgument,
                     $"Stream '{request.Stream}' has no event with version {version}. Check the name and the version.");
+            if (recorded.Type == EngineEvents.Scheduled && model.Codec.IsKnown(recorded.Type)) // its text may be encrypted
+                recorded = recorded with
+                {
+                    Data = await SealedCommands.RevealAsync(model.Codec, recorded, cancellationToken).ConfigureAwait(false),
+                };
             chosen.Add(FieldChoice.Of(recorded, request.Fields));
             await RequireReadableAsync(chosen[^1], cancellationToken).ConfigureAwait(false);
         }
