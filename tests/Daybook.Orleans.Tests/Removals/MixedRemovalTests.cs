@@ -96,8 +96,10 @@ public sealed class MixedRemovalTests
         {
             await proxy.RefuseConnectionsAsync();
             proxy.CutAll();
-            await process.AbortAsync();
+            var aborting = process.AbortAsync().AsTask();
+            await Task.WhenAny(aborting, Task.Delay(TimeSpan.FromSeconds(10))); // its leases expire, but Orleans may wait for the database
             proxy.AcceptConnections();
+            await aborting;
         }
 
         Task<MarketProcess> StartAsync(string database) =>
