@@ -84,7 +84,8 @@ internal static class BackupCommands
             var (place, address) = (Passwords.Hide(words.GetRequiredValue(to)), cluster.Find(words, words.GetRequiredValue(to)));
             if (TimeOption.WarningFor(words.GetValue(at)) is { } warning)
                 await words.InvocationConfiguration.Error.WriteLineAsync(warning).ConfigureAwait(false);
-            var (under, notice) = (UnderPlace.Existing(words.GetRequiredValue(from)), "");
+            var under = UnderPlace.Existing(words.GetRequiredValue(from));
+            var notice = "";
             address = await quorums.ApplyAsync(words, address, stop => ReplicationOfAsync(under, options, stop), token)
                 .ConfigureAwait(false);
             var end = await ProgressBar.RunAsync(words, "entries", () => ToRestoreAsync(under, options.Backup, token), meter =>

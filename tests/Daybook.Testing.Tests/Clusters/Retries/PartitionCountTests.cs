@@ -22,7 +22,8 @@ public sealed class PartitionCountTests
         var book = new DaybookBuilder().AddHandlers(typeof(Trade))
             .Configure(options => options.Partitions = partitions)
             .Configure(options => options.CommandIdScope = scope ?? options.CommandIdScope);
-        var (settings, checksAll) = (new ClusterSettings { IsSpread = isSpread, KeepsOptions = true }, scope is null);
+        var settings = new ClusterSettings { IsSpread = isSpread, KeepsOptions = true };
+        var checksAll = scope is null;
         return Enumerable.Range(0, s_seeds)
             .Select(seed => Record.Exception(() => SimulatedCluster.Run(
                 seed, book, cluster => new TradeRun(cluster, seed, checksAll || !isSpread).RunAsync(), settings)))
