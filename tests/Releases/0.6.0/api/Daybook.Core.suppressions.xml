@@ -1,6 +1,11 @@
 <?xml version="1.0" encoding="utf-8"?>
 <Suppressions>
   <Suppression>
+    <!-- Retention always waits for named subscriptions. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.RetentionPolicies.WaitForSubscriptions</Target>
+  </Suppression>
+  <Suppression>
     <!-- Queueing a different command under a used id throws CommandIdReused, so none is replaced. -->
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Daybook.Outboxes.OutboxDraft.get_IsReplaced</Target>

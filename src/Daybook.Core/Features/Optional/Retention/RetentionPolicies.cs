@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 
@@ -29,10 +28,6 @@ public sealed class RetentionPolicies : IPeriodicSettings
         _policies[typeof(TState)] = keep;
         return this;
     }
-
-    /// <summary>Has no effect, because events are always kept until every named subscription has read them or is retired.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public RetentionPolicies WaitForSubscriptions() => this;
 
     /// <summary>Looks for expired events more often, for simulations, which last seconds.</summary>
     internal TimeSpan Every { get; set; } = TimeSpan.FromMinutes(1);
