@@ -131,12 +131,9 @@ internal sealed partial class ReplicaTrust(
     }
 
     /// <summary>Finalizing finds no silo without the book, because that holds no lease. It must not be cut off while it runs.</summary>
-    private async ValueTask<bool> StaysOpenAsync(BookNode book, CancellationToken cancellationToken)
-    {
-        if (book.Level.Value < BookLevels.V07)
-            await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        return book.Level.Value < BookLevels.V07 || (_terms.IsOpen && silos?.AnyWithoutBook() is not null);
-    }
+    private async ValueTask<bool> StaysOpenAsync(BookNode book, CancellationToken cancellationToken) =>
+        !await book.Level.IsFinalizedAsync(cancellationToken).ConfigureAwait(false)
+        || (_terms.IsOpen && silos?.AnyWithoutBook() is not null);
 
     /// <summary>Closes the connections that were made on the old terms. Orleans connects again.</summary>
     private async Task ApplyAsync(X509Certificate2 certificate)

@@ -35,6 +35,10 @@ internal sealed class CurrentLevel(Opening<StoredBook> storage, Scheduler schedu
         }
     }
 
+    /// <summary>Whether the book has level 0.7.0. Until this process knows that, it reads the stored level.</summary>
+    public async ValueTask<bool> IsFinalizedAsync(CancellationToken cancellationToken) =>
+        Value >= BookLevels.V07 || (await RefreshAsync(cancellationToken).ConfigureAwait(false)).Level >= BookLevels.V07;
+
     /// <summary>Waits until the book has a higher level than the given one, and returns that.</summary>
     public async ValueTask<Version> AboveAsync(Version level, CancellationToken cancellationToken)
     {

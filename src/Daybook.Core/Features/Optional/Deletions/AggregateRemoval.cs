@@ -81,7 +81,8 @@ internal sealed class AggregateRemoval(RemovalOrder order, DeletionPlan plan, Re
         foreach (var consumer in await Backlog.ListAsync(Host.Running, context.Partition, cancellationToken).ConfigureAwait(false))
         {
             if (await late.WaitAsync(consumer, cancellationToken).ConfigureAwait(false) is { } why && !order.Force
-                && plan.Callers?.Contains(consumer.Name) != true && await Host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false))
+                && plan.Callers?.Contains(consumer.Name) != true
+                && await Host.Running.Level.IsFinalizedAsync(cancellationToken).ConfigureAwait(false))
                 throw new DaybookException(ErrorCode.Unavailable, $"{why} Fix that, or repeat the deletion with Force.");
         }
     }

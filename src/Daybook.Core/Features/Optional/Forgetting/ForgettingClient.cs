@@ -29,7 +29,7 @@ internal sealed class ForgettingClient(Book book, SubjectErasure erasure) : IFor
             var report = await book.Client.Redactions.RunAsync(request, cancellationToken).ConfigureAwait(false);
             findings.Unreached.AddRange(report.Remains.Concat(report.Doubtful.Select(each => $"This may have a plain value too: {each}")));
         }
-        var isDurable = await book.Removals.Host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
+        var isDurable = await book.Level.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
         if (isDurable)
             await Removals.PlaceAsync(order, cancellationToken).ConfigureAwait(false);
         var forgotten = await erasure.RunAsync(subject, cancellationToken).ConfigureAwait(false);

@@ -118,7 +118,7 @@ internal sealed class UnerasedEvents(Book book)
                 next = read.Next;
             }
         }
-        var saves = unsaved >= RecordsAtOnce && await book.Removals.Host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
+        var saves = unsaved >= RecordsAtOnce && await book.Level.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
         if (saves)
             await searched.WriteAsync(coordinator, partition, cancellationToken).ConfigureAwait(false);
         _last[partition] = (searched, saves ? 0 : unsaved);

@@ -12,7 +12,7 @@ namespace Daybook.Core.Features;
 internal sealed record OffboardingBook(
     CheckedBook Book, Opening<StoredBook> Storage, PartitionRouter Router, ITenantConsumers Consumers)
 {
-    /// <inheritdoc cref="RemovalHost.IsFinalizedAsync"/>
+    /// <inheritdoc cref="CurrentLevel.IsFinalizedAsync"/>
     public required Func<CancellationToken, ValueTask<bool>> IsFinalizedAsync { get; init; }
 
     public TenantRecords Records => new(Storage.Value!.Coordinator);

@@ -28,7 +28,7 @@ internal sealed class OffboardingFeature : BookFeature, IModelFeature, IHasQueri
         var tenants = new OffboardingBook(
             book.Checked, book.Storage, book.Engine.Router, new TenantConsumers(book.Running, book))
         {
-            IsFinalizedAsync = book.Removals.Host.IsFinalizedAsync,
+            IsFinalizedAsync = book.Level.IsFinalizedAsync,
         };
         var manager = parts.Services.Add(new TenantManager(tenants, parts.Jobs));
         parts.Services.Add<StreamGate>(tenants.Closed);

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Core.Modeling;
 using Daybook.Core.Partition;
@@ -23,9 +22,7 @@ internal sealed class ClaimSteps(Book book)
     /// <summary>Has this process learn the stage.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        if (book.Level.Value < BookLevels.V07)
-            await book.Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        if (book.Level.Value >= BookLevels.V07)
+        if (await book.Level.IsFinalizedAsync(cancellationToken).ConfigureAwait(false))
             Naming.Erasing = await HashedClaims.ReadAsync(book.Storage.Value!, cancellationToken).ConfigureAwait(false);
     }
 

@@ -26,7 +26,7 @@ internal sealed class PlaceSurvey(Book book, PartitionOwner owner, Removal remov
                     await place.SurveyAsync(owner, this, owning.Token).ConfigureAwait(false);
             }
             if (removal is { Scope.Force: true, EditsRecords: true } && _findings.Obstacles.Count > ofConsumers
-                && !await book.Removals.Host.IsFinalizedAsync(owning.Token).ConfigureAwait(false))
+                && !await book.Level.IsFinalizedAsync(owning.Token).ConfigureAwait(false))
                 _findings.Refuse($"{_findings.Obstacles[ofConsumers]} To proceed anyway, run 'daybook upgrade finalize' first.");
             return _findings;
         }

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -27,10 +26,6 @@ internal sealed record RemovalHost(
 
     /// <summary>The book in this process.</summary>
     public required Book Running { get; init; }
-
-    /// <summary>Whether the book has level 0.7.0, at which orders can be forced and name their callers.</summary>
-    public async ValueTask<bool> IsFinalizedAsync(CancellationToken cancellationToken) => Running.Level.Value >= BookLevels.V07
-        || (await Running.Level.RefreshAsync(cancellationToken).ConfigureAwait(false)).Level >= BookLevels.V07;
 
     /// <summary>Has the book's stores get rid of deleted bytes. The <see cref="ReadModelPlace"/> does that for the sinks.</summary>
     public async ValueTask PurgeAsync(CancellationToken cancellationToken)

@@ -90,7 +90,7 @@ internal sealed partial class RemovalWorker
         await _host.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            var force = order.Force && await _host.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
+            var force = order.Force && await _host.Running.Level.IsFinalizedAsync(cancellationToken).ConfigureAwait(false);
             var placed = order with { Token = _host.Scheduler.NewId(), Book = _host.Storage.Value!.Id, Force = force };
             return await Store.TryPlaceAsync(placed, CancellationToken.None).ConfigureAwait(false);
         }
