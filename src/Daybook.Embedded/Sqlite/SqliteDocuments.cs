@@ -115,7 +115,8 @@ internal sealed class SqliteDocuments<TDocument>
         SqliteOrigins.Add(session, _projection, origins);
     }
 
-    internal Refold NewRefold(DocumentReplacer<TDocument> replace) => new DocumentRefold<TDocument>(_projection, _code, _form, replace);
+    internal Refold NewRefold(DocumentReplacer<TDocument> replace) =>
+        new DocumentRefold<TDocument>(_projection, _code, _form, replace) { NewShelf = () => new(new SqliteShelf(_options), _form) };
 
     /// <summary>Writes the documents of a range that differ from the stored ones, and deletes the others.</summary>
     internal void Replace(SqliteSession session, DocumentRange<TDocument> range)

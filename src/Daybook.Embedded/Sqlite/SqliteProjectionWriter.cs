@@ -130,15 +130,17 @@ internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter, IRefoldW
     {
         using var turn = await _batches.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         var progress = await ReadProgressAsync(cancellationToken).ConfigureAwait(false);
-        var range = await finish(progress).ConfigureAwait(false);
-        await Database.Writes.RunAsync(
-            scope =>
-            {
-                if (!progress.HasSameEvents(Progress(scope.Session)))
-                    throw new DaybookException(ErrorCode.Unavailable, $"Another connection has changed '{Database.Path}'.");
-                Documents.Replace(scope.Session, range);
-            },
-            cancellationToken).ConfigureAwait(false);
+        for (var range = await finish(progress).ConfigureAwait(false); range is not null; range = range.Next?.Invoke())
+        {
+            await Database.Writes.RunAsync(
+                scope =>
+                {
+                    if (!progress.HasSameEvents(Progress(scope.Session)))
+                        throw new DaybookException(ErrorCode.Unavailable, $"Another connection has changed '{Database.Path}'.");
+                    Documents.Replace(scope.Session, range);
+                },
+                cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Finds where each batch continues.</summary>

@@ -8,7 +8,7 @@ namespace Daybook.Embedded.Sqlite;
 /// Fills a relational projection's tables in a temporary database, so that the file's other writes wait only while the rows are copied. It
 /// leaves the work to a <see cref="SqliteRefill"/> if the code fails there, as it does when it uses other tables.
 /// </summary>
-internal sealed class SqliteStagedRefill : Refold, IScanRefold, IDisposable
+internal sealed class SqliteStagedRefill : Refold, IScanRefold
 {
     private const string Definitions = "SELECT sql FROM sqlite_schema WHERE type IN ('table', 'trigger') AND tbl_name NOT GLOB 'sqlite_*'";
 
@@ -36,7 +36,7 @@ internal sealed class SqliteStagedRefill : Refold, IScanRefold, IDisposable
 
     public void Begin(bool isFirst, long mostBytes)
     {
-        Dispose();
+        Drop();
         HasMore = false;
     }
 
@@ -68,7 +68,7 @@ internal sealed class SqliteStagedRefill : Refold, IScanRefold, IDisposable
             cancellationToken).ConfigureAwait(false);
     }
 
-    public void Dispose()
+    public void Drop()
     {
         _staged?.Dispose();
         _staged = null;

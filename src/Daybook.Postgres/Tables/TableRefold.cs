@@ -28,6 +28,8 @@ internal sealed class TableRefold<TRow>(PostgresDatabase database, TableTarget<T
         HasMore = false;
     }
 
+    public void Drop() => _fold.Clear();
+
     public ValueTask FoldAsync(ProjectionBatch batch, CancellationToken cancellationToken)
     {
         if (HasMore)

@@ -27,6 +27,9 @@ internal interface IScanRefold
     /// <summary>Drops the result, and continues with the first or the next part of the read model.</summary>
     void Begin(bool isFirst, long mostBytes);
 
+    /// <summary>Releases the result.</summary>
+    void Drop();
+
     ValueTask FoldAsync(ProjectionBatch batch, CancellationToken cancellationToken);
 
     /// <summary>Holds the build's batches, and stores the result after <paramref name="finish"/> has folded the last events.</summary>

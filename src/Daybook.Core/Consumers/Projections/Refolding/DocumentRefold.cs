@@ -13,6 +13,9 @@ public sealed record DocumentRange<TDocument>(string From, string? Before, IRead
     /// <summary>The only keys that are in the range; null for all between its bounds. It is always null for a custom store.</summary>
     public IReadOnlySet<string>? Keys { get; internal init; }
 
+    /// <summary>Reads the following range, which has the same progress; null if there is none. Only a sink with a shelf gets one.</summary>
+    internal Func<DocumentRange<TDocument>>? Next { get; init; }
+
     /// <summary>Whether a key is in the range. A stored document with such a key is deleted unless it is in <see cref="Documents"/>.
     /// </summary>
     public bool Contains(string key) => Keys?.Contains(key)
@@ -43,7 +46,7 @@ internal interface IDocumentRefold : IScanRefold, IOriginFold
 }
 
 /// <summary>Computes a projection's documents again in memory, while its read model stays in use, and then has them stored.</summary>
-/// <remarks>If they do not fit into memory, it does that for one range of keys after the other.</remarks>
+/// <remarks>For a custom store whose documents do not fit into memory, it does that for one range of keys after the other.</remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
 /// <param name="id">The projection's name and version.</param>
 /// <param name="projection">The projection.</param>
@@ -64,6 +67,7 @@ public sealed class DocumentRefold<TDocument>(
     private readonly DocumentFold<TDocument> _fold = new(id, projection, form);
     private readonly HashSet<string> _newOrigins = new(StringComparer.Ordinal);
     private Dictionary<string, TDocument> _documents = [];
+    private DocumentShelf<TDocument>? _shelf;
     private IReadOnlySet<string>? _keys;
     private string _from = "";
     private string? _before;
@@ -81,6 +85,9 @@ public sealed class DocumentRefold<TDocument>(
     /// <summary>Whether the read model is in memory too, so that ranges would save little.</summary>
     internal bool IsInMemory { get; init; }
 
+    /// <summary>Creates the storage for documents that do not fit into memory; null to fold them in ranges.</summary>
+    internal Func<DocumentShelf<TDocument>>? NewShelf { get; init; }
+
     private DocumentRange<TDocument> Range => new(_from, _before, _documents) { Keys = _keys };
 
     void IDocumentRefold.Begin(IReadOnlySet<string> keys)
@@ -91,11 +98,18 @@ public sealed class DocumentRefold<TDocument>(
 
     void IScanRefold.Begin(bool isFirst, long mostBytes)
     {
-        _documents = [];
+        ((IScanRefold)this).Drop();
         _keys = null;
         _from = isFirst ? "" : _before!;
         _before = null;
         _mostBytes = mostBytes;
+    }
+
+    void IScanRefold.Drop()
+    {
+        _documents = [];
+        _shelf?.Dispose();
+        _shelf = null;
     }
 
     ValueTask IScanRefold.FoldAsync(ProjectionBatch batch, CancellationToken cancellationToken)
@@ -110,11 +124,10 @@ public sealed class DocumentRefold<TDocument>(
                 FoldInSteps();
             else
                 FoldRange(slots);
-            foreach (var key in _fold.DeletedPrefixes.SelectMany(KeysWith).ToList())
-                _documents.Remove(key);
-            // A lookup may need any document, so those cannot be folded in ranges.
-            if (!IsInMemory && (!_fold.HasLookups || Fallback is not null) && EstimateBytes() > _mostBytes)
-                Halve();
+            foreach (var prefix in _fold.DeletedPrefixes)
+                DeleteAll(prefix);
+            if (!IsInMemory && EstimateBytes() > _mostBytes)
+                MakeRoom();
             return default;
         }
         finally
@@ -127,9 +140,10 @@ public sealed class DocumentRefold<TDocument>(
         async progress =>
         {
             await finish(progress).ConfigureAwait(false);
-            return _fold.HasLookups && _before is not null
-                ? throw new DaybookException(ErrorCode.Unavailable, "The documents no longer fit into memory.")
-                : Range;
+            if (_fold.HasLookups && _before is not null)
+                throw new DaybookException(ErrorCode.Unavailable, "The documents no longer fit into memory.");
+            _shelf?.Take(_documents);
+            return _shelf?.RangeFrom("") ?? Range;
         },
         cancellationToken);
 
@@ -156,13 +170,20 @@ public sealed class DocumentRefold<TDocument>(
         return JsonElement.Parse(json.WrittenSpan, new JsonDocumentOptions { MaxDepth = int.MaxValue });
     }
 
-    private IEnumerable<string> KeysWith(string prefix) => _documents.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal));
+    private TDocument? Find(string key) => _documents.GetValueOrDefault(key) ?? _shelf?.Find(key);
+
+    private void DeleteAll(string prefix)
+    {
+        foreach (var key in _documents.Keys.Where(key => key.StartsWith(prefix, StringComparison.Ordinal)).ToList())
+            _documents.Remove(key);
+        _shelf?.DeleteAll(prefix);
+    }
 
     private void FoldRange(IReadOnlyList<DocumentSlot<TDocument>> slots)
     {
         var range = Range;
         var own = slots.Where(slot => range.Contains(slot.Key)).ToList();
-        own.ForEach(slot => slot.Load(_documents.GetValueOrDefault(slot.Key)));
+        own.ForEach(slot => slot.Load(Find(slot.Key)));
         if (own.Count == slots.Count)
             _fold.Apply();
         else
@@ -179,17 +200,20 @@ public sealed class DocumentRefold<TDocument>(
                 if (isWrite)
                     Keep(slot);
                 else
-                    slot.Load(_documents.GetValueOrDefault(slot.Key));
+                    slot.Load(Find(slot.Key));
             }
         }
     }
 
     private void Keep(DocumentSlot<TDocument> slot)
     {
-        if (slot.Document is null)
-            _documents.Remove(slot.Key);
-        else
+        if (slot.Document is not null)
+        {
             _documents[slot.Key] = slot.Document;
+            return;
+        }
+        _documents.Remove(slot.Key);
+        _shelf?.Delete(slot.Key);
     }
 
     /// <summary>Measures some of the documents that the batch has changed. A few documents always fit.</summary>
@@ -211,6 +235,15 @@ public sealed class DocumentRefold<TDocument>(
             }
         }
         return _documents.Count * (BytesPerEntry + (Expansion * (long)json.WrittenCount / Math.Max(1, samples.Count)));
+    }
+
+    /// <summary>A lookup may need any document, so those cannot be folded in ranges. They are halved only to start the fallback.</summary>
+    private void MakeRoom()
+    {
+        if (NewShelf is not null)
+            (_shelf ??= NewShelf()).Take(_documents);
+        else if (!_fold.HasLookups || Fallback is not null)
+            Halve();
     }
 
     private void Halve()

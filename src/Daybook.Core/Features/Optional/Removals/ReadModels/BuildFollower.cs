@@ -214,7 +214,7 @@ internal sealed class BuildFollower(HostedBuild build, RemovalRegister register,
 
     private void DropScanned()
     {
-        (_scanned as IDisposable)?.Dispose();
+        _scanned?.Drop();
         _scanned = null;
     }
 
