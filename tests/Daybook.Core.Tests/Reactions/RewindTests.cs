@@ -101,6 +101,24 @@ public sealed class RewindTests
     });
 
     [Fact]
+    public void Skipped_events_are_all_kept_however_many_there_are() => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync();
+        var stored = book.Book.Storage.Value!;
+        Guid[] ids = [.. Enumerable.Range(0, 3200).Select(number => CommandId.From("skip", $"{number}").Value)];
+
+        foreach (var some in (Guid[][])[ids[..1500], ids[1400..1501], ids])
+            await SkippedEvents.AddAsync(stored, "charge", some, default);
+
+        Assert.Equal([.. ids], await SkippedEvents.ReadAsync(stored, "charge", default));
+        Assert.Equal($$"""{"format":1,"ids":["{{string.Join("\",\"", ids[3000..].Select(id => $"{id:N}"))}}"]}""",
+            Encoding.UTF8.GetString((await book.Records.ReadAsync("features/skipped2.charge"))!.Value.Span));
+        await SkippedEvents.ClearAsync(stored, "charge", default);
+        Assert.Empty(await SkippedEvents.ReadAsync(stored, "charge", default));
+        Assert.Null(await book.Records.ReadAsync("features/skipped2.charge"));
+    });
+
+    [Fact]
     public void Retention_keeps_the_events_to_repeat() => ProgressBook.Run(async book =>
     {
         await RewoundAsync(book);
