@@ -44,6 +44,18 @@ public sealed class LateRetryTests : IAsyncLifetime
         Assert.IsType<Outcome.Accepted>(await SendAsync(new(Guid.Parse("0180c442-98fc-7c14-9afb-f4c8996fb924"))));
     }
 
+    [Theory, InlineData(1970), InlineData(2099)]
+    public async Task Client_with_a_wrong_clock_does_not_end_the_check(int year)
+    {
+        var id = NewId();
+        await SendAsync(id);
+        await ForgetAsync();
+
+        Assert.IsType<Outcome.Accepted>(await SendAsync(new(Guid.CreateVersion7(new(year, 6, 1, 0, 0, 0, TimeSpan.Zero)))));
+
+        await Assert.ThrowsAsync<DaybookException>(() => SendAsync(id));
+    }
+
     private CommandId NewId() => new(Guid.CreateVersion7(_busy.Time.GetUtcNow()));
 
     private Task<Outcome> SendAsync(CommandId id) => _busy.Book.SendAsync(new Change("a", 1), id).AsTask();

@@ -9,7 +9,10 @@ internal sealed class LateRetries(PartitionContext context)
     /// <summary>The start of 2020. Version 7 is younger, so an id that shows an earlier time is a hash or a counter.</summary>
     private const long Earliest = 1_577_836_800_000;
 
-    /// <summary>Whether an id has shown a time that no clock has. The application then uses raw hashes, some of which look old.</summary>
+    /// <summary>The start of 2200. No wrong clock shows a later time, but 97 % of the hashes that look like version 7 do.</summary>
+    private const long Latest = 7_258_118_400_000;
+
+    /// <summary>Whether an id has shown such a time. The application then uses raw hashes, some of which look old.</summary>
     private bool _seesHashes;
 
     /// <summary>Whether the index has dropped commands. That of a restored or repartitioned book does not show what its source had.
@@ -26,8 +29,9 @@ internal sealed class LateRetries(PartitionContext context)
             return null;
         var age = ((context.Now - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond) - created;
         var retention = context.Limits.CommandRetention.Ticks / TimeSpan.TicksPerMillisecond;
-        _seesHashes |= created < Earliest || age < -CommandRun.ClockMargin;
-        if (age <= retention || retention == 0 || _seesHashes || request.CausedAt != 0 || request.Id.Value.Variant >> 2 != 0b10)
+        _seesHashes |= created > Latest;
+        if (age <= retention || retention == 0 || _seesHashes || created < Earliest || request.CausedAt != 0
+            || request.Id.Value.Variant >> 2 != 0b10)
             return null;
         return !HasForgotten ? null : new DaybookException(ErrorCode.InvalidArgument,
             $"The command id {request.Id} was created at {DateTimeOffset.FromUnixTimeMilliseconds(created):u}, and the book has " +
