@@ -127,8 +127,8 @@ public sealed class PagedBookTests
             await FillAsync(book, 11, 300);
         }
         await using var again = await _book.OpenAsync();
-        await again.OwnerOf(default).Heads.IdleAsync();
-        await again.OwnerOf(default).Index.IdleAsync();
+        await again.OwnerOf(default).Heads.FlushAsync(); // or the replayed heads may become another run later
+        await again.IdleAsync();
         var runs = (await _book.ManifestAsync()).Heads!.Runs.Select(run => run.Layout.Ledger).ToHashSet();
         var reads = new List<LedgerId>();
         _book.Ledgers.ThrowFromReads = ledger =>
