@@ -22,7 +22,7 @@ internal static partial class LetterLog
         "Replaying the dead letter of '{Reaction}' for version {Version} of stream '{Stream}' failed: {Error}")]
     public static partial void ReplayFailed(this ILogger logger, string reaction, StreamId stream, StreamVersion version, string error);
 
-    [LoggerMessage(1334, LogLevel.Warning,
+    [LoggerMessage(1334, LogLevel.Information,
         "The dead letter of '{Reaction}' for version {Version} of stream '{Stream}' was dropped")]
     public static partial void LetterDropped(this ILogger logger, string reaction, StreamId stream, StreamVersion version);
 

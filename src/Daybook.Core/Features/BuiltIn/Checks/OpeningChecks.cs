@@ -114,6 +114,6 @@ internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook 
     [LoggerMessage(1225, LogLevel.Warning, "The check of keys and unique values failed and will be tried again: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
-    [LoggerMessage(1226, LogLevel.Warning, "The check of keys and unique values continues in the background")]
+    [LoggerMessage(1226, LogLevel.Information, "The check of keys and unique values continues in the background")]
     private static partial void LogContinuing(ILogger logger);
 }
