@@ -22,8 +22,10 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookCatalog catalog,
 
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
+        var before = Known.Version;
         var present = await book.ReadAsync<TState>(key, null, cancellationToken);
-        if (present.Version >= Known.Version) // calls may interleave
+        // A call that interleaves may have found a newer state. Otherwise a lower version means that the aggregate was deleted.
+        if (present.Version >= Known.Version || Known.Version == before)
             Known = present;
     }
 

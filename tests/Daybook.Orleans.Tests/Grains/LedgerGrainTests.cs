@@ -44,6 +44,21 @@ public sealed class LedgerGrainTests(ITestOutputHelper output) : ClusterTest(out
         Assert.Equal(200, await PurseOf(cluster.Silos[0], "a").CoinsAsync());
     }
 
+    [Fact]
+    public async Task Active_grain_loses_the_state_of_a_deleted_aggregate()
+    {
+        await using var cluster = await MemoryCluster.StartAsync(silos: 1);
+        var book = MemoryCluster.BookOf(cluster.Silos[0]);
+        var purse = PurseOf(cluster.Silos[0], "a");
+        await purse.ChangeAsync(5, 2);
+        var before = await purse.ActivationAsync();
+
+        await book.Admin.DeleteAggregatesAsync([(await book.ReadAsync<Purse>("a")).Stream]);
+
+        Assert.Null(await purse.CoinsAsync());
+        Assert.Equal(before.Activation, (await purse.ActivationAsync()).Activation);
+    }
+
     [Fact, Soak]
     public async Task Commands_of_the_book_between_two_calls_are_seen_by_the_second()
     {
