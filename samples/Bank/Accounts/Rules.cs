@@ -21,15 +21,16 @@ internal static class Rules
 
     public static Decision? Holds(Account account, Currency currency) => account.Balances.ContainsKey(currency)
         ? null
-        : Decision.Reject("unknown-currency", $"Account '{account.Id}' does not hold the currency '{currency}'.");
+        : Decision.Reject("unknown-currency",
+            $"Account '{account.Id}' does not hold the currency '{currency}', only {string.Join(", ", account.Balances.Keys.Order())}.");
 
     public static Decision? Covers(Account account, Money money)
     {
-        var balance = account.Balances[money.Currency];
-        return balance >= money.Amount
+        var balance = new Money(account.Balances[money.Currency], money.Currency);
+        return balance.Amount >= money.Amount
             ? null
             : Decision.Reject("insufficient-funds",
-                $"Account '{account.Id}' holds {new Money(balance, money.Currency)}, less than {money}.");
+                $"Account '{account.Id}' holds {MinorUnits.Scaled(balance)}, less than {MinorUnits.Scaled(money)}.");
     }
 
     public static Decision? HasRoomFor(Account account, params IEnumerable<Money> amounts) => account.HasRoomFor(amounts)

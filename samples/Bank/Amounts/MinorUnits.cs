@@ -20,6 +20,18 @@ public static class MinorUnits
         .SelectMany(x => x.Item1.Split(' ').Select(code => KeyValuePair.Create(code, x.Item2)))
         .ToDictionary(StringComparer.Ordinal);
 
+    /// <summary>The decimals of every currency, by its code.</summary>
+    public static IReadOnlyDictionary<string, int> All => Decimals;
+
+    /// <summary>The same value, written with the decimals of its currency. Fractions of a minor unit are kept, never rounded.</summary>
+    public static Money Scaled(Money money)
+    {
+        if (Of(money.Currency) is not { } decimals)
+            return money;
+        var scale = Math.Max(decimals, ExactDecimal.Decimals(money.Amount));
+        return money with { Amount = decimal.Round(money.Amount, scale) + new decimal(0, 0, 0, isNegative: false, (byte)scale) };
+    }
+
     /// <summary>The decimals of a currency; null for anything else, such as a commodity.</summary>
     public static int? Of(Currency currency) => Decimals.TryGetValue(currency.Code, out var decimals) ? decimals : null;
 }

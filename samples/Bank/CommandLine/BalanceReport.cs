@@ -33,9 +33,9 @@ internal static class BalanceReport
             return;
         }
         var account = rows.Max(row => row.Account.Value.Length);
-        var amount = rows.Max(row => Grouped(row.Amount).Length);
+        var amount = rows.Max(row => Grouped(Scaled(row)).Length);
         foreach (var row in rows)
-            await output.WriteLineAsync($"{row.Account.Value.PadRight(account)}  {Grouped(row.Amount).PadLeft(amount)} {row.Currency}");
+            await output.WriteLineAsync($"{row.Account.Value.PadRight(account)}  {Grouped(Scaled(row)).PadLeft(amount)} {row.Currency}");
     }
 
     /// <summary>For each currency: the number of accounts that hold it, and their total assets and debts.</summary>
@@ -57,11 +57,13 @@ internal static class BalanceReport
         var sum = 0m;
         foreach (var row in rows.Where(row => Math.Sign(row.Amount) == sign))
         {
-            if (!ExactDecimal.TryAdd(sum, row.Amount, out sum))
+            if (!ExactDecimal.TryAdd(sum, Scaled(row), out sum))
                 return "too large";
         }
         return Grouped(sum);
     }
+
+    private static decimal Scaled(Balance row) => MinorUnits.Scaled(new Money(row.Amount, row.Currency)).Amount;
 
     private static string Grouped(decimal amount) =>
         amount.ToString("N" + amount.Scale.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture);

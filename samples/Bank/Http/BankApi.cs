@@ -1,3 +1,5 @@
+using System.Text.Json;
+using Bank.Amounts;
 using Bank.CommandLine;
 using Microsoft.AspNetCore.HostFiltering;
 using Microsoft.Extensions.FileProviders;
@@ -28,7 +30,13 @@ internal static class BankApi
         app.UseHostNames(arguments);
         var page = new PhysicalFileProvider(Path.Combine(AppContext.BaseDirectory, "wwwroot"));
         app.UseDefaultFiles(new DefaultFilesOptions { FileProvider = page });
-        app.UseStaticFiles(new StaticFileOptions { FileProvider = page });
+        app.UseStaticFiles(new StaticFileOptions
+        {
+            FileProvider = page,
+            OnPrepareResponse = file => file.Context.Response.Headers.CacheControl = "no-cache", // never mix the scripts of two releases
+        });
+        var minorUnits = $"export default {JsonSerializer.Serialize(MinorUnits.All)};";
+        app.MapGet("/minor-units.js", () => Results.Text(minorUnits, "text/javascript")).ExcludeFromDescription();
         app.MapCommands();
         app.MapAccounts();
         app.MapStatements();

@@ -35,6 +35,8 @@ internal static class BodyCheck
     {
         Violation[] violations =
             [.. Account("$.from", body.From), .. Account("$.to", body.To), .. Amount(new Money(body.Amount, body.Currency), body.From)];
+        if (body.From == body.To)
+            throw Malformed("$.to", $"the money comes from '{body.From}'; choose another account to send it to");
         return new(body, body.From.Stream, violations);
     }
 
@@ -75,7 +77,8 @@ internal static class BodyCheck
     private static IEnumerable<Violation> Currency(string field, Currency currency, AccountId account) =>
         TextRules.OfCurrency(currency.Code) is { } problem
             ? throw Malformed(field, problem)
-            : Violation.OfCurrency(field, currency, account);
+            : Violation.OfCurrency(field, currency, account)
+                .Concat(Violation.Of(field, CurrencySpelling.ProblemOf(currency), account, currency));
 
     private static string PathOf(AccountId account) => $"/accounts/{RouteKey.Escape(account.Value)}";
 }

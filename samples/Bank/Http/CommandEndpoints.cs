@@ -48,7 +48,7 @@ internal static class CommandEndpoints
             await AdmitAsync(command, id, book, cancellationToken);
             var outcome = await book.SendAsync(command.Command, id, options, cancellationToken);
             throughput.Count();
-            return new OutcomeResult(outcome, command.Created);
+            return Refusal.Of(command.Command, outcome) ?? new OutcomeResult(outcome, command.Created);
         });
 
     /// <summary>A retry passes whatever the rules are now: the book answers it with the recorded outcome.</summary>

@@ -6,21 +6,29 @@ using Bank.ReadModels;
 
 namespace Bank.Http;
 
-/// <summary>What the bank recorded for an account in some days.</summary>
+/// <summary>The entries and payments of an account that are dated in some days.</summary>
 /// <param name="Account">The account.</param>
 /// <param name="From">The first day.</param>
 /// <param name="Date">The last day.</param>
 /// <param name="Opening">The balances before the first day.</param>
 /// <param name="Closing">The balances at the end of the last day.</param>
-/// <param name="Lines">A page of what happened in between, oldest first.</param>
+/// <param name="Lines">A page of the lines in between, by date, and within a day in the order of recording.</param>
 /// <param name="After">The value of <c>after</c> for the next page; null on the last.</param>
 public sealed record Statement(AccountId Account, DateOnly From, DateOnly Date, IReadOnlyList<Money> Opening, IReadOnlyList<Money> Closing,
     IReadOnlyList<StatementLine> Lines, long? After);
 
-/// <summary>One event of a statement, with what it added to the balances.</summary>
-public sealed record StatementLine(long Version, DateTimeOffset Time, string Description, IReadOnlyList<Money> Amounts);
+/// <summary>One event of a statement.</summary>
+/// <param name="Version">The event's version in the account's stream.</param>
+/// <param name="Date">The date of a journal entry, or the day on which a payment was recorded.</param>
+/// <param name="Time">When the bank recorded it.</param>
+/// <param name="Description">What it was for.</param>
+/// <param name="Amounts">What it added to the balances.</param>
+/// <param name="CommandId">The command that caused it.</param>
+/// <param name="Position">Where it is in the book.</param>
+public sealed record StatementLine(
+    long Version, DateOnly Date, DateTimeOffset Time, string Description, IReadOnlyList<Money> Amounts, Guid CommandId, string Position);
 
-/// <summary>Makes a statement from two states as of a time and the events between them. It needs no read model.</summary>
+/// <summary>Makes a statement from the account's whole stream, because an entry can be posted long before or after its date.</summary>
 internal static class StatementEndpoint
 {
     private static readonly EventBodies s_bodies = new();
@@ -35,44 +43,76 @@ internal static class StatementEndpoint
         var first = from is null ? new DateOnly(last.Year, last.Month, 1) : DayOf(from, "from");
         if (first > last)
             throw QueryCheck.Malformed("from", $"'from' must not be after 'date'; it was '{from}'.");
-        var (count, skipped) = (QueryCheck.Limit(limit), QueryCheck.Version(after, "after")?.Value ?? 0);
+        _ = EndOf(last, timeZone); // an unknown zone is refused even if no payment needs it
+        var count = QueryCheck.Limit(limit);
+        var previous = QueryCheck.Version(after, "after")?.Value ?? 0;
 
-        var dayBefore = DateOnly.FromDayNumber(Math.Max(0, first.DayNumber - 1));
-        var opening = await book.ReadAsOfAsync<Account>(account, EndOf(dayBefore, timeZone), cancellationToken);
-        var closing = await book.ReadAsOfAsync<Account>(account, EndOf(last, timeZone), cancellationToken);
-        if (closing.State is null)
-            throw HttpProblemException.NotFound(
-                $"The bank had no account '{account}' on {last:O}. An entry counts from the day on which it was posted or imported.");
+        var current = await book.ReadAsync<Account>(account, cancellationToken: cancellationToken);
+        if (current.State is null)
+            throw HttpProblemException.NotFound($"There is no account '{account}'.");
+        var opening = new SortedDictionary<Currency, decimal>(current.State.Balances.ToDictionary(x => x.Key, _ => 0m));
+        var lines = new List<StatementLine>();
+        await foreach (var recorded in book.Streams.ReadAsync(account.Stream, cancellationToken: cancellationToken))
+        {
+            if (LineOf(recorded, timeZone) is not { } line || line.Date > last)
+                continue;
+            if (line.Date < first)
+                Add(opening, line.Amounts);
+            else
+                lines.Add(line);
+        }
+        var closing = new SortedDictionary<Currency, decimal>(opening);
+        Add(closing, lines.SelectMany(line => line.Amounts));
 
-        var start = Math.Clamp(skipped, opening.Version.Value, Math.Max(opening.Version.Value, closing.Version.Value));
-        var lines = await book.Streams.ReadAsync(account.Stream, new StreamVersion(start + 1), cancellationToken: cancellationToken)
-            .Take((int)Math.Clamp(closing.Version.Value - start, 0, count)).Select(LineOf).ToListAsync(cancellationToken);
-        return new Statement(account, first, last, BalancesOf(opening.State), BalancesOf(closing.State), lines,
-            start + count < closing.Version.Value ? start + count : null);
+        var ordered = lines.OrderBy(line => line.Date).ToList();
+        var start = ordered.FindIndex(line => line.Version == previous) + 1;
+        if (start == 0 && previous > 0)
+            throw QueryCheck.Malformed("after", "'after' must be the value returned with the previous page.");
+        StatementLine[] page = [.. ordered.Skip(start).Take(count)];
+        return new Statement(account, first, last, BalancesOf(opening), BalancesOf(closing), page,
+            start + count < ordered.Count ? page[^1].Version : null);
     }
 
-    private static StatementLine LineOf(RecordedEvent recorded)
+    /// <summary>Null for the opening of the account, which moves nothing, and which an import records years after the entries.</summary>
+    private static StatementLine? LineOf(RecordedEvent recorded, string? zone)
     {
         var body = s_bodies.Read(recorded);
+        if (body is Opened)
+            return null;
         var description = body switch
         {
-            Opened => "Account opened",
             Deposited => "Deposit",
             Withdrawn => "Withdrawal",
             TransferSent e => $"Transfer to {e.To}",
             TransferReceived e => $"Transfer from {e.From}",
-            Posted e => $"{e.Date:O} {e.Description}",
+            Posted e => e.Description,
             _ => recorded.Type,
         };
-        return new StatementLine(recorded.Version.Value, recorded.Metadata.Time, description, [.. Movements.Of(body)]);
+        var time = recorded.Metadata.Time;
+        var date = body is Posted posted ? posted.Date : DayOf(time, zone);
+        return new StatementLine(recorded.Version.Value, date, time, description, [.. Movements.Of(body).Select(MinorUnits.Scaled)],
+            recorded.Metadata.CommandId.Value, recorded.Position.ToString());
     }
 
-    private static Money[] BalancesOf(Account? account) =>
-        account is null ? [] : [.. account.Balances.OrderBy(x => x.Key).Select(x => new Money(x.Value, x.Key))];
+    private static void Add(SortedDictionary<Currency, decimal> balances, IEnumerable<Money> amounts)
+    {
+        foreach (var money in amounts)
+            balances[money.Currency] = ExactDecimal.Add(balances.GetValueOrDefault(money.Currency), money.Amount);
+    }
+
+    private static Money[] BalancesOf(SortedDictionary<Currency, decimal> balances) =>
+        [.. balances.Select(x => MinorUnits.Scaled(new Money(x.Value, x.Key)))];
 
     private static DateOnly DayOf(string? text, string field) =>
         DateOnly.TryParseExact(text, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day) ? day
         : throw QueryCheck.Malformed(field, $"'{field}' must be a date such as 2026-03-31; it was '{text}'.");
+
+    /// <summary>The day of a time in a zone, which is at most one day from that in UTC.</summary>
+    private static DateOnly DayOf(DateTimeOffset time, string? zone)
+    {
+        var day = DateOnly.FromDateTime(time.UtcDateTime);
+        return time > EndOf(day, zone) ? day.AddDays(1) : time > EndOf(day.AddDays(-1), zone) ? day : day.AddDays(-1);
+    }
 
     private static DateTimeOffset EndOf(DateOnly day, string? zone)
     {

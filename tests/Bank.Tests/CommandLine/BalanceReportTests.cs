@@ -47,7 +47,7 @@ public sealed class BalanceReportTests : IDisposable
     public async Task The_table_leaves_out_zeros_and_aligns_the_rest()
     {
         await BalanceReport.WriteTableAsync(Rows(("a", -1234.50m, "$"), ("bank", 7m, "$"), ("c", 0m, "$")), _output);
-        Assert.Equal("a     -1,234.50 $\nbank          7 $\n", _output.ToString());
+        Assert.Equal("a     -1,234.50 $\nbank       7.00 $\n", _output.ToString());
     }
 
     [Fact]

@@ -123,12 +123,39 @@ public sealed class CommandTests : IAsyncLifetime
         Assert.Equal("100.00", await BalanceAsync("alice"));
     }
 
+    [Theory]
+    [InlineData("/transfers", """{"from":"alice","to":"nobody","currency":"EUR","amount":"5"}""", "$.to", "no account 'nobody'")]
+    [InlineData("/transfers", """{"from":"a/b c'","to":"bob","currency":"EUR","amount":"5"}""", "$.from", "no account 'a/b c''")]
+    [InlineData("/withdrawals", """{"account":"nobody","currency":"EUR","amount":"5"}""", "$.account", "no account 'nobody'")]
+    [InlineData("/deposits", """{"account":"alice","currency":"GBP","amount":"5"}""", "$.currency", "'GBP', only EUR, USD")]
+    [InlineData("/accounts", """{"account":"carol","currencies":["EUR","EUR"]}""", "$.currencies", "named twice")]
+    [InlineData("/accounts", """{"account":"carol","currencies":["EUR","usd"]}""", "$.currencies[1]", "write USD")]
+    [InlineData("/accounts", """{"account":"carol","currencies":["USD EUR"]}""", "$.currencies[0]", "write USD or EUR")]
+    [InlineData("/entries", """{"date":"2024-02-29","description":"","legs":[{"account":"bob","amount":"0","currency":"Eur."}]}""",
+        "$.legs[0].currency", "write EUR")]
+    public async Task A_refusal_names_the_field_to_correct(string url, string json, string field, string detail)
+    {
+        var answer = await _bank.PostAsync(url, json);
+        Assert.Equal(field, answer.Text("field"));
+        Assert.Contains(detail, answer.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_rejection_is_final_even_if_its_cause_is_gone()
+    {
+        const string Transfer = """{"from":"alice","to":"carol","currency":"EUR","amount":"5"}""";
+        var key = Guid.NewGuid();
+        var first = await _bank.PostAsync("/transfers", Transfer, key);
+        await _bank.PostAsync("/accounts", """{"account":"carol","currencies":["EUR"]}""");
+
+        Assert.Equal(first.Problem(422), (await _bank.PostAsync("/transfers", Transfer, key)).Problem(422));
+    }
+
     [Fact]
     public async Task J10_a_transfer_that_names_an_account_twice_is_refused_by_name()
     {
         var answer = await _bank.PostAsync("/transfers", """{"from":"alice","to":"alice","currency":"EUR","amount":"5"}""");
-        Assert.InRange(answer.Status, 400, 422);
-        Assert.Contains("account/alice", answer.Problem(answer.Status), StringComparison.Ordinal);
+        Assert.Equal("$.to: the money comes from 'alice'; choose another account to send it to.", answer.Problem(400));
         Assert.Equal("100.00", await BalanceAsync("alice"));
     }
 

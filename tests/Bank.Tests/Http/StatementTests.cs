@@ -1,15 +1,13 @@
 using System.Text.Json;
 using Bank.Tests.Running;
-using Daybook.Servers.Debian;
 using Microsoft.Extensions.DependencyInjection;
-using static Microsoft.Playwright.Assertions;
 
 namespace Bank.Tests.Http;
 
 /// <summary>Statements for past dates. Alice gets 100 on the first day, pays 30 and withdraws 5 on the third, and gets 1 on the fifth.
 /// </summary>
-[Collection(BrowserCollection.Name), Integration]
-public sealed class StatementTests(Browser shared) : IAsyncLifetime
+[Integration]
+public sealed class StatementTests : IAsyncLifetime
 {
     private readonly SkippingTime _time = new();
     private RunningBank _bank = null!;
@@ -35,44 +33,49 @@ public sealed class StatementTests(Browser shared) : IAsyncLifetime
     [Fact]
     public async Task Statement_has_the_balances_before_and_after_its_days_and_the_lines_between()
     {
-        var statement = (await _bank.GetAsync($"/statements/alice?from={Day(2)}&date={Day(3)}")).Body;
-        Assert.Equal(("100", "65"), (AmountOf(statement, "opening"), AmountOf(statement, "closing")));
-        Assert.Equal(["Transfer to bob -30", "Withdrawal -5"], LinesOf(statement));
+        var statement = await StatementAsync($"from={Day(2)}&date={Day(3)}");
+        Assert.Equal(("100.00", "65.00"), (AmountOf(statement, "opening"), AmountOf(statement, "closing")));
+        Assert.Equal(["Transfer to bob -30.00", "Withdrawal -5.00"], LinesOf(statement));
+        Assert.Equal("100.00", AmountOf(await StatementAsync($"date={Day(3)}&timeZone=Pacific/Auckland"), "closing"));
+        Assert.Equal("0.00", AmountOf(await StatementAsync($"date={Day(0)}"), "closing"));
 
-        var month = (await _bank.GetAsync($"/statements/alice?date={Day(4)}&limit=3")).Body;
-        Assert.Equal((0, 3), (month.GetProperty("opening").GetArrayLength(), month.GetProperty("after").GetInt32()));
-        Assert.Equal(["Withdrawal -5"], LinesOf((await _bank.GetAsync($"/statements/alice?date={Day(4)}&limit=3&after=3")).Body));
-        Assert.Equal("100", AmountOf((await _bank.GetAsync($"/statements/alice?date={Day(3)}&timeZone=Pacific/Auckland")).Body, "closing"));
-
-        Assert.Contains("had no account 'alice'", (await _bank.GetAsync($"/statements/alice?date={Day(0)}")).Problem(404),
-            StringComparison.Ordinal);
-        (string, string)[] bad = [("", "date"), ($"date={Day(1)}&from={Day(2)}", "from"), ($"date={Day(1)}&timeZone=x", "timeZone")];
+        Assert.Equal("There is no account 'nobody'.", (await _bank.GetAsync($"/statements/nobody?date={Day(1)}")).Problem(404));
+        (string, string)[] bad =
+        [
+            ("", "date"), ($"date={Day(1)}&from={Day(2)}", "from"), ($"date={Day(1)}&timeZone=x", "timeZone"),
+            ($"date={Day(1)}&after=99", "after"),
+        ];
         foreach (var (query, field) in bad)
             Assert.StartsWith($"'{field}' must", (await _bank.GetAsync($"/statements/alice?{query}")).Problem(400),
                 StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
-    public async Task Page_shows_a_statement_for_a_past_date()
+    [Fact]
+    public async Task Entries_count_from_their_own_dates_on_every_page()
     {
-        await DebianTool.RequireAsync("chromium", "chromium");
-        var page = await (await shared.BlankAsync()).NewPageAsync(new() { TimezoneId = "Europe/Berlin" });
-        await page.GotoAsync(_bank.Address.ToString());
+        foreach (var day in (int[])[40, 2, 0])
+        {
+            await _bank.PostAsync("/entries", $$"""
+                {"date":"{{Day(day)}}","description":"Day {{day}}","legs":[
+                  {"account":"alice","amount":"0.125","currency":"EUR"},{"account":"bob","amount":"-0.125","currency":"EUR"}]}
+                """);
+        }
 
-        await page.FillAsync("#statement [name=account]", "alice");
-        await page.FillAsync("#statement [name=date]", Day(3));
-        await page.ClickAsync("#statement button");
+        var first = await StatementAsync($"date={Day(4)}&limit=2");
+        var second = await StatementAsync($"date={Day(4)}&limit=2&after={first.GetProperty("after")}");
 
-        await Expect(page.Locator("#statement-lines b"))
-            .ToHaveTextAsync(["Opening balance", "Account opened", "Deposit", "Transfer to bob", "Withdrawal", "Closing balance"]);
-        await Expect(page.Locator("#statement-lines li").Last).ToContainTextAsync("65 EUR");
-        await Expect(page.Locator("#answer")).ToBeEmptyAsync();
+        Assert.Equal(("0.125", "65.25"), (AmountOf(first, "opening"), AmountOf(first, "closing")));
+        Assert.Equal(["Deposit 100.00", "Day 2 0.125"], LinesOf(first));
+        Assert.Equal(["Transfer to bob -30.00", "Withdrawal -5.00"], LinesOf(second));
+        Assert.Equal(JsonValueKind.Null, second.GetProperty("after").ValueKind);
     }
 
     private static string? AmountOf(JsonElement holder, string member) => holder.GetProperty(member)[0].GetProperty("amount").GetString();
 
     private static IEnumerable<string> LinesOf(JsonElement statement) =>
         statement.GetProperty("lines").EnumerateArray().Select(line => $"{line.GetProperty("description")} {AmountOf(line, "amounts")}");
+
+    private async Task<JsonElement> StatementAsync(string query) => (await _bank.GetAsync($"/statements/alice?{query}")).Body;
 
     private string Day(int number) => $"{_first.AddDays(number - 1):O}";
 }

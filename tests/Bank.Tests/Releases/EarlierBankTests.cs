@@ -53,6 +53,22 @@ public sealed class EarlierBankTests : IDisposable
         Assert.Contains("everything agrees", await RunAsync("audit"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public async Task Statements_go_by_the_dates_of_its_entries_and_end_with_its_balances(string release)
+    {
+        Unpack(release);
+        await using var bank = await RunningBank.StartAsync(data: _folder["book"]);
+
+        var march = (await bank.GetAsync("/statements/alice?date=2024-03-31")).Body;
+        Assert.Equal("Plain", Assert.Single(march.GetProperty("lines").EnumerateArray()).GetProperty("description").GetString());
+        Assert.Equal(("0.00", "-1.00"), (AmountOf(march, "opening"), AmountOf(march, "closing")));
+        var all = (await bank.GetAsync("/statements/alice?date=9999-12-31")).Body;
+        Assert.Equal(AmountOf((await bank.GetAsync("/accounts/alice")).Body, "balances"), AmountOf(all, "closing"));
+
+        static string? AmountOf(JsonElement holder, string member) => holder.GetProperty(member)[0].GetProperty("amount").GetString();
+    }
+
     [Fact]
     public async Task Journal_that_was_imported_under_earlier_rules_can_be_imported_again()
     {
