@@ -1,35 +1,69 @@
-"use strict";
+// An account's statement for a month, up to a day.
+import { mark, refusalOf, unmark } from "./fields.js";
+import { $, calendar, dayOf, element, figure, inside, link } from "./format.js";
 
-// A statement for a past date, in the time zone of the reader. It uses the helpers of app.js.
-{
-  const form = $("statement"), timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  let next = null, turn = 0;
+const timeout = 15_000;
+const form = $("statement");
+const list = $("statement-lines");
+const more = $("statement-more");
+let turn = 0;
 
-  const figures = amounts => amounts.map(({ amount, currency }) => element("div", "posting",
-    element("span", isNegative(amount) ? "figure negative" : "figure", `${grouped(amount)} ${currency}`)));
-  const line = (title, time, amounts) =>
-    element("li", "", element("div", "title", element("b", "", title), element("time", "", time)), ...figures(amounts));
+const line = (title, date, amounts, events = "") => element("li", "",
+  element("div", "title", element("b", "", title), events, element("time", "", date)),
+  ...amounts.map(amount => element("div", "posting", figure(amount))));
+const lineOf = each => line(each.description || "Entry", each.date, each.amounts,
+  link("Events", inside("commands", each.commandId, each.position)));
+const balancesOf = page => JSON.stringify([page.opening, page.closing]);
 
-  async function show(address, after) {
-    const now = ++turn, list = $("statement-lines");
-    const response = await fetch(after ? `${address}&after=${after}` : address, { cache: "no-store" }).catch(() => null);
-    const page = await response?.json().catch(() => null);
-    if (now !== turn) return;
-    next = page?.after ? () => show(address, page.after) : null;
-    $("statement-more").hidden = !next;
-    if (!page || !response.ok) return list.replaceChildren(element("li", "nothing", page?.detail ?? "The bank did not answer."));
-    if (after) list.lastElementChild.remove();
-    else list.replaceChildren(line("Opening balance", page.from, page.opening));
-    list.append(...page.lines.map(each => line(each.description, new Date(each.time).toLocaleString("sv"), each.amounts)),
-      line("Closing balance", page.date, page.closing));
+/** Shows the first page, or the one after `previous`. */
+async function show(account, date, previous) {
+  const mine = ++turn;
+  const status = $("statement-status");
+  if (!previous) list.replaceChildren();
+  $("statement-name").textContent = `${account}, ${date.slice(0, -2)}01 to ${date}`;
+  status.textContent = "Loading\u2026";
+  more.hidden = true;
+
+  const query = new URLSearchParams({ date, timeZone: calendar.timeZone, limit: 200, after: previous?.after ?? 0 });
+  const address = `/statements/${encodeURIComponent(account)}?${query}`;
+  const response = await fetch(address, { cache: "no-store", signal: AbortSignal.timeout(timeout) }).catch(() => null);
+  const page = await response?.json().catch(() => null);
+  if (mine !== turn) return;
+  status.textContent = "";
+
+  if (page?.field === "timeZone" && calendar.timeZone !== "UTC") {
+    calendar.timeZone = "UTC";
+    showTimeZone();
+    return show(account, date);
   }
+  if (page?.detail && (response.status === 400 || response.status === 404)) {
+    $("statement-name").textContent = "";
+    return mark(form, refusalOf(response.status === 404 ? { ...page, field: "account", reason: "not-found" } : page));
+  }
+  if (!page?.lines) {
+    status.textContent = response ? `The bank failed with error ${response.status}. Try again.` : "The bank did not answer. Try again.";
+    more.hidden = !previous;
+    return;
+  }
+  // An entry was added since the last page, perhaps among the lines that are shown.
+  if (previous && balancesOf(previous) !== balancesOf(page)) return show(account, date);
 
-  form.addEventListener("submit", event => {
-    event.preventDefault();
-    event.stopPropagation(); // the other forms send commands
-    const query = new URLSearchParams({ date: form.elements.date.value, timeZone, limit: 200 });
-    show(`/statements/${encodeURIComponent(form.elements.account.value.trim())}?${query}`);
-  });
-  $("statement-more").addEventListener("click", () => next?.());
-  form.elements.date.value = new Date().toLocaleDateString("sv");
+  if (!previous) list.append(line("Opening balance", page.from, page.opening));
+  list.append(...page.lines.map(lineOf));
+  if (!page.after) list.append(line("Closing balance", page.date, page.closing));
+  more.hidden = !page.after;
+  more.onclick = () => show(account, date, page);
 }
+
+function showTimeZone() {
+  $("zone").textContent = calendar.timeZone;
+}
+
+form.addEventListener("input", () => unmark(form));
+form.addEventListener("submit", event => {
+  event.preventDefault();
+  unmark(form);
+  show(form.elements.account.value.trim(), form.elements.date.value);
+});
+form.elements.date.value = dayOf(Date.now());
+showTimeZone();

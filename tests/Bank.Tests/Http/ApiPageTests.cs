@@ -44,6 +44,11 @@ public sealed partial class ApiPageTests
         Assert.DoesNotContain(reasons, reason => !s_page.Contains($"`{reason}`", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void The_HTTP_guide_shows_the_module_that_the_browser_tests_run() => Assert.Contains(
+        $"```js\n{Checkout.Read("samples", "Bank", "wwwroot", "payments.js")}```", Checkout.Read("docs", "build", "hosting.md"),
+        StringComparison.Ordinal);
+
     /// <summary>A command, with the lines on which it goes on.</summary>
     [GeneratedRegex(@"^curl (.*\\\n)*.*$", RegexOptions.Multiline)]
     private static partial Regex Request();
