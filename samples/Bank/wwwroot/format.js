@@ -10,7 +10,9 @@ export function element(name, className, ...children) {
   return node;
 }
 
-export const button = (text, onclick) => Object.assign(element("button", "quiet", text), { type: "button", onclick });
+/** It ignores the second click of a double click, which may be meant for a button that was here before. */
+export const button = (text, act) =>
+  Object.assign(element("button", "quiet", text), { type: "button", onclick: event => event.detail > 1 || act() });
 export const link = (text, href) => Object.assign(element("a", "quiet", text), { href });
 
 /** The decimals of a currency; undefined for a commodity. */

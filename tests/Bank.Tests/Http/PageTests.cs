@@ -160,7 +160,7 @@ public sealed class PageTests(Browser shared)
         (string, string)[] examples =
         [
             ("deposit", "deposit of 10.00 EUR into alice"), ("withdraw", "withdrawal of 10.00 EUR from alice"),
-            ("open", "new account Assets:Savings in USD, EUR"), ("transfer", "transfer of 10.00 EUR from alice to bob"),
+            ("transfer", "transfer of 10.00 EUR from alice to bob"), ("open", "new account Assets:Savings in USD, EUR"),
         ];
         foreach (var (form, done) in examples)
         {

@@ -173,6 +173,18 @@ public sealed class PaymentPageTests(Browser shared)
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
+    public async Task A_bank_that_responds_with_errors_is_not_called_live()
+    {
+        await using var visit = await Visit.StartAsync(shared);
+
+        visit.Proxy.Queries = new Fault(Arrives: false, 503);
+
+        await Expect(visit.Page.Locator("#live")).ToHaveTextAsync("unavailable");
+        await visit.SubmitAsync("statement", "bob");
+        await Expect(visit.Page.Locator("#statement-status")).ToHaveTextAsync("The bank failed with error 503. Try again.");
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_payment_that_cannot_be_stored_is_not_sent()
     {
         await using var visit = await Visit.StartAsync(shared);

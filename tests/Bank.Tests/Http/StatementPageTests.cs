@@ -45,6 +45,13 @@ public sealed class StatementPageTests(Browser shared)
 
         var line = visit.Page.Locator("#statement-lines li", new() { HasText = "Transfer from alice" });
         await Expect(line.Locator("time")).ToHaveTextAsync($"{year}-03-31");
+
+        // If the bank's machine lacks the browser's zone, the whole page changes to UTC.
+        await visit.Page.RouteAsync(url => url.Contains("Los_Angeles", StringComparison.Ordinal),
+            route => route.ContinueAsync(new() { Url = route.Request.Url.Replace("Los_Angeles", "Nowhere", StringComparison.Ordinal) }));
+        await visit.SubmitAsync("statement", "bob", $"{year}-04-30");
+        await Expect(line.Locator("time")).ToHaveTextAsync($"{year}-04-01");
+        await Expect(visit.Page.Locator("#entries time")).ToHaveTextAsync([$"{year}-04-01", $"{year}-04-01"]);
         await line.Locator("a").ClickAsync();
         await Expect(visit.Page.Locator(".trail b")).ToHaveCountAsync(2);
     }

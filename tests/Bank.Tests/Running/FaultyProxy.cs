@@ -19,6 +19,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly HttpClient _bank;
     private volatile Fault? _commands;
+    private volatile Fault? _queries;
     private volatile TaskCompletionSource? _hang;
     private int _posts;
 
@@ -38,6 +39,13 @@ internal sealed class FaultyProxy : IAsyncDisposable
     {
         get => _commands;
         set => _commands = value;
+    }
+
+    /// <summary>The same for all other requests.</summary>
+    public Fault? Queries
+    {
+        get => _queries;
+        set => _queries = value;
     }
 
     /// <summary>How many commands the browser has sent.</summary>
@@ -66,7 +74,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     private async Task ForwardAsync(HttpContext context)
     {
         using var request = new HttpRequestMessage(new HttpMethod(context.Request.Method), context.Request.GetEncodedPathAndQuery());
-        var fault = request.Method == HttpMethod.Post ? Commands : null;
+        var fault = request.Method == HttpMethod.Post ? Commands : Queries;
         if (request.Method == HttpMethod.Post)
         {
             using var body = new StreamReader(context.Request.Body);
