@@ -72,25 +72,25 @@ public sealed class PaymentPageTests(Browser shared)
     {
         await using var visit = await Visit.StartAsync(shared);
         using var folder = new TemporaryFolder();
-        await using var process = BankProcess.Start(folder.Path, "--urls", "http://127.0.0.1:0");
+        await using (var earlier = await RunningBank.StartAsync(data: folder["data"]))
+            await Visit.AddAccountsAsync(earlier);
+        await using var process = BankProcess.Start(folder.Path, "--data", folder["data"], "--urls", "http://127.0.0.1:0");
         var address = await process.ReadyAsync();
         var page = visit.Page;
         await page.GotoAsync(address.ToString());
         await Expect(page.Locator("#live")).ToHaveTextAsync("live");
-        string[] transfer = ["Assets:US:BofA:Checking", "Expenses:Home:Rent", "10", "USD"];
 
         Task reload = Task.CompletedTask;
         await process.FreezeDuringAsync(async () =>
         {
-            await visit.SubmitAsync("transfer", transfer);
-            await visit.SkipUntilAsync("#sent .unanswered", "10.00 USD");
+            await visit.TransferAsync("10");
+            await visit.SkipUntilAsync("#sent .unanswered", Ten);
             reload = page.ReloadAsync();
         });
         await reload;
-        await visit.SubmitAsync("transfer", transfer);
+        await visit.TransferAsync("10");
 
-        await Expect(visit.Sent).ToContainTextAsync(["Done: transfer of 10.00 USD"]);
-        await Expect(visit.Sent).ToHaveCountAsync(1);
+        await Expect(visit.Sent).ToHaveTextAsync([$"Done: {Ten}"]);
         using var client = new ApiClient(address);
         var entries = (await client.GetAsync("/entries")).Body.GetProperty("entries").EnumerateArray();
         Assert.Single(entries, entry => entry.GetProperty("kind").GetString() == "transfer");
