@@ -1,7 +1,7 @@
 namespace Bank.Import;
 
 /// <summary>The output of <see cref="Export"/>, which pads its cells.</summary>
-public sealed class BeancountDialect : JournalDialect
+public sealed class BeancountDialect() : JournalDialect("id", "date", "flag", "payee", "narration", "account", "number", "currency")
 {
     /// <summary>
     /// The command that exports a journal with every digit. Without <c>str()</c>, bean-query cuts the numbers of a column to the count of
@@ -10,37 +10,16 @@ public sealed class BeancountDialect : JournalDialect
     public const string Export =
         "bean-query -f csv FILE \"select id, date, flag, payee, narration, account, str(number) as number, currency\"";
 
-    private static readonly string[] DescriptionFields = ["payee", "narration"];
-
     private readonly CutColumn _cut = new();
-
-    /// <inheritdoc/>
-    public override IReadOnlyList<string> Columns { get; } =
-        ["id", "date", "flag", "payee", "narration", "account", "number", "currency"];
-
-    /// <inheritdoc/>
-    public override string TransactionColumn => "id";
-
-    /// <inheritdoc/>
-    public override string AmountColumn => "number";
-
-    /// <inheritdoc/>
-    public override string CurrencyColumn => "currency";
 
     /// <inheritdoc/>
     public override JournalRow? Parse(CsvRow row)
     {
-        var description = string.Join(" | ", DescriptionFields.Select(field => row[field]).Where(text => text.Length > 0));
-        Required(row, "number");
-        var transaction = Required(row, TransactionColumn);
-        var date = Date(row);
-        var account = AccountOf(row, row["account"]);
-        var currency = CurrencyOf(row);
-        var exact = Exponents.OfPython(row["number"]);
-        var money = Amount(row, currency, exact);
+        var exact = Exponents.OfPython(Required(row, AmountColumn));
+        var parsed = Read(row, row["account"], CurrencyOf(row), exact, "payee", "narration");
         if (exact is null)
-            _cut.Add(row.Place, money);
-        return Checked(new JournalRow(row.Place, transaction, date, description, account, money), row, DescriptionFields);
+            _cut.Add(row.Place, parsed.Money);
+        return parsed;
     }
 
     /// <inheritdoc/>

@@ -2,11 +2,11 @@ namespace Bank.Import;
 
 /// <summary>A row of a file.</summary>
 /// <param name="File">The path as it was given.</param>
-/// <param name="Row">The number of the line it begins on, from 1; the header is usually row 1.</param>
-public readonly record struct CsvPlace(string File, int Row)
+/// <param name="Row">The number of the line it begins on, from 1; 0 for the file as a whole.</param>
+public readonly record struct CsvPlace(string File, int Row = 0)
 {
     /// <inheritdoc/>
-    public override string ToString() => $"{File}, row {Row}";
+    public override string ToString() => Row == 0 ? File : $"{File}, row {Row}";
 }
 
 /// <summary>How a cell was written.</summary>
@@ -26,11 +26,5 @@ public enum CsvStyle
 /// <param name="Place">Where it begins.</param>
 /// <param name="Separator">The separator of its cells.</param>
 /// <param name="Cells">Its cells, without quotes and without the spaces around them.</param>
-public sealed record CsvRecord(CsvPlace Place, char Separator, IReadOnlyList<string> Cells)
-{
-    /// <summary>How each of its cells was written.</summary>
-    public IReadOnlyList<CsvStyle> Styles { get; init; } = [];
-
-    /// <summary>Whether all cells are empty, as in the empty rows of spreadsheets.</summary>
-    public bool IsBlank => Cells.All(cell => cell.Length == 0);
-}
+/// <param name="Styles">How each of its cells was written.</param>
+public sealed record CsvRecord(CsvPlace Place, char Separator, IReadOnlyList<string> Cells, IReadOnlyList<CsvStyle> Styles);

@@ -7,27 +7,22 @@ namespace Bank.Import;
 /// </summary>
 internal sealed class CutColumn
 {
-    private readonly Dictionary<int, (int Count, CsvPlace Place, Money First)> _byDecimals = [];
-    private int _widest;
+    private readonly List<(CsvPlace Place, Money Money)> _amounts = [];
 
     /// <summary>An amount that bean-query wrote as a number.</summary>
-    public void Add(CsvPlace place, Money money)
-    {
-        int decimals = money.Amount.Scale;
-        _widest = Math.Max(_widest, decimals);
-        if (MinorUnits.Of(money.Currency) is { } minor && (decimals == minor || decimals == 0))
-            return;
-        var (count, first, example) = _byDecimals.GetValueOrDefault(decimals, (0, place, money));
-        _byDecimals[decimals] = (count + 1, first, example);
-    }
+    public void Add(CsvPlace place, Money money) => _amounts.Add((place, money));
 
     /// <summary>One sentence, when the column looks cut.</summary>
     public IEnumerable<string> Notes()
     {
-        if (!_byDecimals.TryGetValue(_widest, out var cut))
-            yield break;
-        yield return $"{cut.Place.File}: the column 'number' looks cut. It has no amount of more than {_widest} decimals, " +
-            $"and {cut.Count:N0} such as "
-            + $"'{cut.First}' in row {cut.Place.Row} may have had more. Export with 'str(number) as number' to import every digit.";
+        var widest = _amounts.Max(x => (int?)x.Money.Amount.Scale);
+        var cut = _amounts.FindAll(x => x.Money.Amount.Scale == widest && !IsWhole(x.Money));
+        if (cut is [var (place, first), ..])
+            yield return $"{place.File}: the column 'number' looks cut. It has no amount of more than {widest} decimals, and " +
+                $"{cut.Count:N0} such as '{first}' in row {place.Row} may have had more. Export with 'str(number) as number' to import " +
+                "every digit.";
     }
+
+    private static bool IsWhole(Money money) =>
+        MinorUnits.Of(money.Currency) is { } minor && (money.Amount.Scale == minor || money.Amount.Scale == 0);
 }

@@ -4,7 +4,7 @@ namespace Bank.Import;
 public sealed class Delivery(IDaybook book, TimeProvider time)
 {
     private const int MaxAttempts = 12;
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+    private const int LongestPauseMilliseconds = 5_000;
 
     /// <summary>Sends, and sends again while the answer is in doubt or the book is unavailable: for about half a minute.</summary>
     /// <exception cref="DaybookException">The command was refused as malformed, or the book stayed unavailable.</exception>
@@ -12,11 +12,8 @@ public sealed class Delivery(IDaybook book, TimeProvider time)
         where TCommand : notnull =>
         RetryAsync(() => book.SendAsync(command, id, null, cancellationToken), cancellationToken);
 
-    /// <summary>Waits until every partition shows its part of a command, with the same retries.</summary>
-    internal ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken) =>
-        RetryAsync(() => book.PositionsOfAsync(accepted, cancellationToken), cancellationToken);
-
-    private async ValueTask<T> RetryAsync<T>(Func<ValueTask<T>> request, CancellationToken cancellationToken)
+    /// <summary>Makes any request with the same retries.</summary>
+    internal async ValueTask<T> RetryAsync<T>(Func<ValueTask<T>> request, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
@@ -33,9 +30,5 @@ public sealed class Delivery(IDaybook book, TimeProvider time)
         }
     }
 
-    private static TimeSpan Pause(int attempt)
-    {
-        var pause = TimeSpan.FromMilliseconds(20 * Math.Pow(2, attempt - 1));
-        return pause < LongestPause ? pause : LongestPause;
-    }
+    private static TimeSpan Pause(int attempt) => TimeSpan.FromMilliseconds(Math.Min(20 << (attempt - 1), LongestPauseMilliseconds));
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Bank.Amounts;
 using Bank.Entries;
 
 namespace Bank.Import;
@@ -20,9 +19,14 @@ internal sealed class EntryIdentity
     {
         var text = Canonical(date, description, postings);
         var ordinal = _seen[text] = _seen.GetValueOrDefault(text) + 1;
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{ordinal}\n{text}")));
-        return new JournalEntryId(new Guid(hash.AsSpan(0, 16), bigEndian: true));
+        return new JournalEntryId(Hash(string.Create(CultureInfo.InvariantCulture, $"{ordinal}\n{text}")));
     }
+
+    /// <summary>The identity of a file, which depends only on its entries.</summary>
+    public static string OfFile(JournalFile file) =>
+        Hash(string.Join('\n', file.Entries.Select(entry => entry.Post.Entry.Value).Order())).ToString();
+
+    private static Guid Hash(string text) => new(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, 16), bigEndian: true);
 
     private static string Canonical(DateOnly date, string description, IEnumerable<Posting> postings)
     {
@@ -31,11 +35,6 @@ internal sealed class EntryIdentity
         return string.Create(CultureInfo.InvariantCulture, $"{date:yyyy-MM-dd}\n{description}\n") + string.Join('\n', lines);
     }
 
-    private static string Shortest(decimal amount)
-    {
-        var text = ExactDecimal.Text(amount);
-        if (text.Contains('.', StringComparison.Ordinal))
-            text = text.TrimEnd('0').TrimEnd('.');
-        return text == "-0" ? "0" : text;
-    }
+    /// <summary>Without zeros at the end. A decimal has at most 28 decimals.</summary>
+    private static string Shortest(decimal amount) => amount.ToString("0.############################", CultureInfo.InvariantCulture);
 }

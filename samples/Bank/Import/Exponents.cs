@@ -6,8 +6,6 @@ namespace Bank.Import;
 /// <summary>Writes out the digits of numbers such as <c>1E+3</c>.</summary>
 internal static partial class Exponents
 {
-    private const int MaxExponent = 40;
-
     /// <summary>From here on, a spreadsheet shows a number with an exponent although nobody has asked for it, and drops digits.</summary>
     private const int LeastRounded = 11;
 
@@ -21,20 +19,14 @@ internal static partial class Exponents
     public static string WrittenOut(string number, bool isExact = false)
     {
         var match = Scientific().Match(number);
-        if (!match.Success || !int.TryParse(match.Groups["exponent"].Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture,
-            out var exponent)
-            || Math.Abs(exponent) > MaxExponent)
+        if (!match.Success || !decimal.TryParse(number, NumberStyles.Float, CultureInfo.InvariantCulture, out var value))
             return number;
-        var (whole, fraction) = (match.Groups["whole"].Value, match.Groups["fraction"].Value);
-        if (!isExact && exponent >= LeastRounded && exponent > fraction.Length)
-            return number;
-        var digits = (whole + fraction).PadRight(whole.Length + Math.Max(0, exponent), '0');
-        var point = whole.Length + exponent;
-        if (point <= 0)
-            (digits, point) = (new string('0', 1 - point) + digits, 1);
-        return match.Groups["sign"].Value + digits[..point] + (point == digits.Length ? "" : "." + digits[point..]);
+        var exponent = int.Parse(match.Groups["exponent"].Value, CultureInfo.InvariantCulture);
+        var decimals = match.Groups["fraction"].Length - exponent;
+        var isRounded = value.Scale < decimals || (!isExact && exponent >= LeastRounded && decimals < 0);
+        return isRounded ? number : value.ToString(CultureInfo.InvariantCulture);
     }
 
-    [GeneratedRegex(@"^(?<sign>-?)(?<whole>\d+)(\.(?<fraction>\d+))?[eE](?<exponent>[+-]?\d{1,4})$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^-?[0-9]+(\.(?<fraction>[0-9]+))?[eE](?<exponent>[+-]?[0-9]{1,4})$")]
     private static partial Regex Scientific();
 }

@@ -5,9 +5,6 @@ namespace Bank.Import;
 /// <summary>Imports the shipped journal into an empty book, and resumes an interrupted import.</summary>
 internal sealed class FirstRun(IDaybook book, Delivery delivery, ReadModelClock clock, IReadModel<Balance> balances)
 {
-    /// <summary>The path of the shipped journal.</summary>
-    public static string Folder { get; } = Path.Combine(AppContext.BaseDirectory, "journals");
-
     /// <summary>Runs the import if this book needs it and it is not complete.</summary>
     public async Task RunAsync(Func<IReadOnlyList<JournalFile>, Task> import, CancellationToken cancellationToken)
     {
@@ -22,10 +19,8 @@ internal sealed class FirstRun(IDaybook book, Delivery delivery, ReadModelClock 
     /// <summary>Reads the shipped journal.</summary>
     public static async Task<IReadOnlyList<JournalFile>> ReadFilesAsync(CancellationToken cancellationToken)
     {
-        var files = new List<JournalFile>();
-        foreach (var path in Directory.EnumerateFiles(Folder, "*.csv").Order(StringComparer.Ordinal))
-            files.Add(await JournalFile.ReadAsync(path, cancellationToken));
-        return files;
+        var paths = Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "journals"), "*.csv").Order(StringComparer.Ordinal);
+        return await Task.WhenAll(paths.Select(path => JournalFile.ReadAsync(path, cancellationToken)));
     }
 
     private async ValueTask<bool> IsEmptyAsync(CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using Bank.Amounts;
 namespace Bank.Import;
 
 /// <summary>The output of <c>hledger print -O csv</c>.</summary>
-public sealed class HledgerDialect : JournalDialect
+public sealed class HledgerDialect() : JournalDialect("txnidx", "date", "status", "description", "account", "amount", "commodity")
 {
     /// <summary>The currency of amounts without a commodity: ISO 4217's code for transactions that involve no currency.</summary>
     private static readonly Currency NoCurrency = new("XXX");
@@ -14,33 +14,14 @@ public sealed class HledgerDialect : JournalDialect
         "posting-status", "posting-comment",
     ];
 
-    /// <inheritdoc/>
-    public override IReadOnlyList<string> Columns { get; } =
-        ["txnidx", "date", "status", "description", "account", "amount", "commodity"];
-
-    /// <inheritdoc/>
-    public override string TransactionColumn => "txnidx";
-
-    /// <inheritdoc/>
-    public override string AmountColumn => "amount";
-
-    /// <inheritdoc/>
-    public override string CurrencyColumn => "commodity";
-
     /// <summary>hledger writes the decimal mark of the commodity, and never groups digits: 1,250 is 1.25.</summary>
     public override bool WritesCommas => true;
 
     /// <inheritdoc/>
     public override JournalRow? Parse(CsvRow row)
     {
-        var transaction = Required(row, TransactionColumn);
-        var date = Date(row);
-        var account = AccountOf(row, RealAccount(row));
-        if (MovesNothing(row))
-            return null;
-        var currency = row["commodity"].Length == 0 ? NoCurrency : CurrencyOf(row);
-        var parsed = new JournalRow(row.Place, transaction, date, row["description"], account, Amount(row, currency));
-        return Checked(parsed, row, "description");
+        var currency = row[CurrencyColumn].Length == 0 ? NoCurrency : CurrencyOf(row);
+        return MovesNothing(row) ? null : Read(row, RealAccount(row), currency, null, "description");
     }
 
     /// <summary>hledger quotes every cell of CSV and none of TSV, and repeats each amount as a credit or a debit.</summary>

@@ -1,13 +1,14 @@
+using Bank.Amounts;
 using Bank.Entries;
-using Bank.Input;
 
 namespace Bank.Import;
 
 /// <summary>A transaction of a file, ready to be posted.</summary>
-/// <param name="Place">Its first row.</param>
 /// <param name="Post">The entry, whose id is derived from its content.</param>
-public sealed record ImportedEntry(CsvPlace Place, Post Post)
+/// <param name="Rows">Its rows.</param>
+/// <param name="Converted">The sums of its rows that are not zero, which <c>Equity:Conversions</c> balances.</param>
+public sealed record ImportedEntry(Post Post, IReadOnlyList<JournalRow> Rows, IReadOnlyList<Money> Converted)
 {
-    /// <summary>The rules for new data that its rows break.</summary>
-    public IReadOnlyList<(CsvPlace Row, Violation Violation)> Violations { get; init; } = [];
+    /// <summary>Its first row.</summary>
+    public CsvPlace Place => Rows[0].Place;
 }

@@ -33,59 +33,62 @@ public sealed class Importer(IDaybook book, Delivery delivery)
     /// <param name="files">The files.</param>
     /// <param name="progress">Called after each group of entries.</param>
     /// <param name="cancellationToken">Stops before the next group of entries.</param>
-    /// <exception cref="JournalFormatException">A new entry breaks a rule; nothing was posted.</exception>
+    /// <exception cref="JournalFormatException">An entry breaks a rule, or changes an earlier one; nothing was posted.</exception>
     /// <exception cref="ImportException">An entry was refused by the book.</exception>
     public async Task<ImportResult> ImportAsync(
         IReadOnlyList<JournalFile> files, Action<ImportProgress>? progress = null, CancellationToken cancellationToken = default)
     {
-        var known = await Task.WhenAll(files.Select(file => SpellingCheck.InKnownFormAsync(book, file, cancellationToken)));
+        if (files.All(file => file.Entries.Count == 0))
+            return new ImportResult(default, []);
+        var history = await delivery.RetryAsync(() => ImportHistory.ReadAsync(book, cancellationToken), cancellationToken);
+        var known = await Task.WhenAll(files.Select(file => SpellingCheck.InKnownFormAsync(book, history, file, cancellationToken)));
         var entries = known.SelectMany(file => file.Entries).ToArray();
-        var positions = new Dictionary<PartitionId, Position>();
-        var each = entries.DistinctBy(entry => entry.Post.Entry).ToArray();
-        foreach (var entry in each.Where(entry => entry.Violations.Count > 0))
+        foreach (var entry in entries.Where(entry => !history.Has(entry)))
             await AdmitAsync(entry, cancellationToken);
-        await SpellingCheck.RunAsync(book, each, cancellationToken);
-        var counts = new ImportProgress(entries.Length, 0, entries.Length - each.Length);
-        foreach (var group in each.Chunk(EntriesPerCommand))
+        await SpellingCheck.RunAsync(book, entries, cancellationToken);
+        var plans = Array.ConvertAll(known, history.Add);
+        var positions = new Dictionary<PartitionId, Position>();
+        var counts = new ImportProgress(entries.Length, 0, 0);
+        foreach (var (file, plan) in known.Zip(plans))
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var isPresent = await Task.WhenAll(group.Select(entry => IsPresentAsync(entry, cancellationToken).AsTask()));
-            var missing = group.Where((_, i) => !isPresent[i]).ToArray();
-            if (missing.Length > 0)
-                await PostAsync(missing, positions, cancellationToken);
-            counts = counts with { Posted = counts.Posted + missing.Length, Present = counts.Present + group.Length - missing.Length };
-            progress?.Invoke(counts);
+            foreach (var group in file.Entries.Chunk(EntriesPerCommand))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                var missing = Array.FindAll(group, entry => plan.New.Contains(entry.Post.Entry));
+                if (missing.Length > 0)
+                    await PostAsync(missing, plan.Options, positions, cancellationToken);
+                counts = counts with { Posted = counts.Posted + missing.Length, Present = counts.Present + group.Length - missing.Length };
+                progress?.Invoke(counts);
+            }
         }
         return new ImportResult(counts, [.. positions.Values]);
     }
 
-    /// <summary>An entry that is in the book passes whatever the rules are now, so a file can always be imported again.</summary>
+    /// <summary>Only new entries must follow today's rules, so a file can always be imported again.</summary>
     private async ValueTask AdmitAsync(ImportedEntry entry, CancellationToken cancellationToken)
     {
-        if (await IsPresentAsync(entry, cancellationToken))
-            return;
-        foreach (var (row, violation) in entry.Violations)
+        foreach (var (place, violation) in entry.Rows.SelectMany(row => row.Violations.Select(violation => (row.Place, violation))))
         {
             if (!await violation.IsWaivedAsync(book, cancellationToken))
-                throw new JournalFormatException(row, violation.Field, violation.Problem);
+                throw new JournalFormatException(place, violation.Field, violation.Problem);
         }
+        Transactions.CheckConversion(entry);
     }
 
-    private async ValueTask<bool> IsPresentAsync(ImportedEntry entry, CancellationToken cancellationToken) =>
-        (await book.ReadAsync<Entry>(entry.Post.Entry.Value, cancellationToken: cancellationToken)).State is not null;
-
     /// <summary>A group that is rejected or too large is halved, until it fits or the entry at fault is alone.</summary>
-    private async Task PostAsync(ImportedEntry[] entries, Dictionary<PartitionId, Position> positions, CancellationToken cancellationToken)
+    private async Task PostAsync(
+        ImportedEntry[] entries, CommandOptions options, Dictionary<PartitionId, Position> positions, CancellationToken cancellationToken)
     {
-        switch (await SendAsync(entries, cancellationToken))
+        switch (await SendAsync(entries, options, cancellationToken))
         {
             case Outcome.Accepted accepted:
-                foreach (var position in await delivery.PositionsOfAsync(accepted, cancellationToken))
+                var visible = await delivery.RetryAsync(() => book.PositionsOfAsync(accepted, cancellationToken), cancellationToken);
+                foreach (var position in visible)
                     positions[position.Partition] = position;
                 break;
             case null or Outcome.Rejected when entries.Length > 1:
-                await PostAsync(entries[..(entries.Length / 2)], positions, cancellationToken);
-                await PostAsync(entries[(entries.Length / 2)..], positions, cancellationToken);
+                await PostAsync(entries[..(entries.Length / 2)], options, positions, cancellationToken);
+                await PostAsync(entries[(entries.Length / 2)..], options, positions, cancellationToken);
                 break;
             case Outcome.Rejected rejected:
                 throw new ImportException($"{entries[0].Place}: {rejected.Detail ?? rejected.Reason}");
@@ -97,12 +100,13 @@ public sealed class Importer(IDaybook book, Delivery delivery)
 
     /// <summary>The ids of the entries make the command idempotent, so its own id only has to cover the retries of this call.</summary>
     /// <returns>The outcome; null if the entries do not fit in one command.</returns>
-    private async ValueTask<Outcome?> SendAsync(ImportedEntry[] entries, CancellationToken cancellationToken)
+    private async ValueTask<Outcome?> SendAsync(ImportedEntry[] entries, CommandOptions options, CancellationToken cancellationToken)
     {
         var command = new PostEntries([.. entries.Select(entry => entry.Post)]);
+        var id = new CommandId(Guid.CreateVersion7());
         try
         {
-            return await delivery.SendAsync(command, new CommandId(Guid.CreateVersion7()), cancellationToken);
+            return await delivery.RetryAsync(() => book.SendAsync(command, id, options, cancellationToken), cancellationToken);
         }
         catch (DaybookException e) when (e.Code is ErrorCode.TooLarge or ErrorCode.InvalidArgument)
         {

@@ -25,13 +25,15 @@ public sealed record JournalFile(string Path, IReadOnlyList<ImportedEntry> Entri
     /// <exception cref="JournalFormatException">Something in it is wrong.</exception>
     public static async Task<JournalFile> ReadAsync(Stream content, string path, CancellationToken cancellationToken = default)
     {
-        var written = await CsvReader.ReadAsync(content, path, cancellationToken).Where(record => !record.IsBlank)
-            .ToListAsync(cancellationToken);
+        var written = await CsvTable.ReadAsync(content, path, cancellationToken);
+        if (written.Rows.Find(record => !record.Cells.All(Spellings.CanCompose)) is { } row)
+            throw new JournalFormatException(row.Place, null,
+                "its text needs the ICU library, which is turned off; install libicu, and unset DOTNET_SYSTEM_GLOBALIZATION_INVARIANT");
         var composed = InOneForm(written);
         var file = JournalFileBuilder.Build(path, composed);
         try
         {
-            var isSame = written.Zip(composed).All(pair => pair.First.Cells.SequenceEqual(pair.Second.Cells));
+            var isSame = written.Rows.Zip(composed.Rows).All(pair => pair.First.Cells.SequenceEqual(pair.Second.Cells));
             return isSame ? file : file with { AsWritten = JournalFileBuilder.Build(path, written) };
         }
         catch (JournalFormatException)
@@ -41,15 +43,12 @@ public sealed record JournalFile(string Path, IReadOnlyList<ImportedEntry> Entri
     }
 
     /// <summary>Composes all accents, and replaces the no-break spaces in accounts and currencies.</summary>
-    private static List<CsvRecord> InOneForm(List<CsvRecord> records)
+    private static CsvTable InOneForm(CsvTable table)
     {
-        if (records.Find(record => JournalDialect.Of(record) is not null) is not { } first)
-            return records;
-        var header = new CsvHeader(first);
-        int[] names = [header.IndexOf("account"), header.IndexOf(JournalDialect.Of(first)!.CurrencyColumn)];
-        return records.ConvertAll(record => record with
-        {
-            Cells = [.. record.Cells.Select((cell, i) => names.Contains(i) ? Spellings.OneForm(cell) : Accents.Composed(cell))],
-        });
+        var header = new CsvHeader(table.Header);
+        int[] names = [header.IndexOf("account"), header.IndexOf(JournalDialect.Nearest(table.Header).CurrencyColumn)];
+        return table with { Rows = table.Rows.ConvertAll(record => record with { Cells = [.. record.Cells.Select(InForm)] }) };
+
+        string InForm(string cell, int column) => names.Contains(column) ? Spellings.OneForm(cell) : Spellings.Composed(cell);
     }
 }

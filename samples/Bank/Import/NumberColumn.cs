@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Bank.Amounts;
+using Bank.Input;
 
 namespace Bank.Import;
 
@@ -35,6 +36,9 @@ internal sealed partial class NumberColumn
     /// <summary>A warning if only the file's layout gave three decimals to a currency that has fewer.</summary>
     public string? Note { get; private set; }
 
+    /// <summary>The rows whose amount was read with three decimals although its currency speaks against that, with the reason.</summary>
+    public Dictionary<CsvPlace, string> Doubts { get; } = [];
+
     /// <summary>The amount of a row with a decimal point and a leading minus; the cell itself if it is no number.</summary>
     /// <exception cref="JournalFormatException">It can be read in two ways, and the file does not show in which.</exception>
     public string Read(CsvRow row)
@@ -48,10 +52,23 @@ internal sealed partial class NumberColumn
             $"'{cell}' has either three decimals or a thousands separator, and no other amount of {currency} shows which; write it " +
             "with four decimals or without the separator");
         var chosen = readings.Find(reading => reading.Mark == mark);
-        if (_isAsExported && !chosen.IsGrouped && !_marks.ContainsKey(currency) && MinorUnits.Of(new Currency(currency)) < 3)
+        if (chosen.IsGrouped || _marks.GetValueOrDefault(currency) is { Count: 1 })
+            return chosen.Text;
+        if ((_dialect.WritesCommas || !_isAsExported) && WhyNoDecimals(currency, mark) is { } reason)
+            Doubts[row.Place] = $"'{cell}' has either three decimals or a thousands separator, and {currency} {reason}; write it " +
+                "without the separator or with four decimals";
+        else if (_isAsExported && MinorUnits.Of(new Currency(currency)) < 3)
             Note ??= $"{row.Place}: '{cell}' was read as {chosen.Text} {currency}, because an unchanged export has no digit groups.";
         return chosen.Text;
     }
+
+    /// <summary>hledger itself reads 18,500 as 18.5 unless the journal declares its format, so an export can repeat that mistake.</summary>
+    private string? WhyNoDecimals(string currency, char mark) =>
+        MinorUnits.Of(new Currency(currency.ToUpperInvariant())) == 0 || currency is "\u00A5" or "\uFFE5" or "\u5186" or "\u20A9"
+            ? "has no decimals"
+        : mark == ',' && currency is "USD" or "$" or "GBP" or "\u00A3" && !_marks.Values.Any(marks => marks.Contains(','))
+            ? "is not usually written with a decimal comma"
+        : null;
 
     /// <summary>Notes what the possible readings of an amount have in common.</summary>
     private void Learn(CsvRow row, List<Reading> readings)
@@ -108,8 +125,7 @@ internal sealed partial class NumberColumn
     {
         '\u2212' or '\u2012' or '\u2013' => '-',
         '\u00A0' or '\u2009' or '\u202F' or '\'' or '\u2019' => ' ',
-        >= '\uFF01' and <= '\uFF5E' => (char)(c - '\uFF01' + '!'), // the full-width forms of East Asian keyboards
-        _ => c,
+        _ => Spellings.Narrow(c),
     };
 
     /// <summary>Groups have three digits, or two before the last as in India.</summary>

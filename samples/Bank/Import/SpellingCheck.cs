@@ -1,6 +1,5 @@
 using Bank.Accounts;
 using Bank.Amounts;
-using Bank.Entries;
 using Bank.Input;
 
 namespace Bank.Import;
@@ -16,15 +15,13 @@ internal static class SpellingCheck
 
     /// <summary>Chooses the form of a file's names. If the book has any of its entries, accounts or currencies as they are written, it
     /// keeps that form. Otherwise they would be posted twice, or get second balances.</summary>
-    public static async Task<JournalFile> InKnownFormAsync(IDaybook book, JournalFile file, CancellationToken cancellationToken)
+    public static async Task<JournalFile> InKnownFormAsync(
+        IDaybook book, ImportHistory history, JournalFile file, CancellationToken cancellationToken)
     {
         if (file.AsWritten is not { } written)
             return file;
-        foreach (var id in written.Entries.Select(entry => entry.Post.Entry).Except(file.Entries.Select(entry => entry.Post.Entry)))
-        {
-            if ((await book.ReadAsync<Entry>(id.Value, cancellationToken: cancellationToken)).State is not null)
-                return written;
-        }
+        if (written.Entries.ExceptBy(file.Entries.Select(entry => entry.Post.Entry), entry => entry.Post.Entry).Any(history.Has))
+            return written;
         foreach (var (id, currency) in NamesIn(written).Except(NamesIn(file)))
         {
             var account = (await book.ReadAsync<Account>(id, cancellationToken: cancellationToken)).State;
@@ -54,16 +51,14 @@ internal static class SpellingCheck
         var added = postings.DistinctBy(posting => posting.Currency).Where(posting => !held.Contains(posting.Currency.Code)).ToArray();
         var currencies = new Spellings([.. held, .. added.Select(posting => posting.Currency.Code)]);
         foreach (var (place, _, currency) in added)
-            Check(place, currency.Code, currencies);
-    }
-
-    private static void Check(CsvPlace place, string currency, Spellings currencies)
-    {
-        if (currencies.InOtherStyle(currency) is { } other)
-            throw new JournalFormatException(place, null,
-                $"the currencies '{currency}' and '{other}' differ only in letter case, width, dots or spaces; use one spelling, or " +
-                "rename one of them if they are different currencies");
-        if (currencies.InOtherForm(currency) is { } otherForm)
-            throw new JournalFormatException(place, null, $"the currencies '{currency}' and '{otherForm}' {OtherForm}");
+        {
+            if (currencies.InOtherStyle(currency.Code) is { } other)
+                throw new JournalFormatException(place, null,
+                    $"the currencies '{currency}' and '{other}' differ only in letter case, width, dots or spaces; use one spelling, or " +
+                    "rename one of them if they are different currencies");
+            if (currencies.InOtherForm(currency.Code) is { } otherForm)
+                throw new JournalFormatException(place, null, $"the currencies '{currency}' and '{otherForm}' {OtherForm}");
+        }
+        CurrencyTypos.Check(entries, held);
     }
 }

@@ -103,6 +103,10 @@ public sealed class BadInputTests
     public async Task A_file_that_is_no_journal_is_refused(string text, string message) =>
         Assert.StartsWith(message, await ErrorAsync(() => Journal.ReadAsync(text)), StringComparison.Ordinal);
 
+    [Fact]
+    public async Task A_missing_column_is_named() => Assert.EndsWith("It lacks 'payee', 'currency'.",
+        await ErrorAsync(() => Journal.ReadAsync("id;date;flag;narration;account;number\n")), StringComparison.Ordinal);
+
     /// <summary>Imports a valid entry and then a file into an empty book, and expects that a failure posts neither.</summary>
     private static async Task ImportAsync(string text)
     {

@@ -45,16 +45,6 @@ public sealed class DeliveryTests
     public async Task A_doubt_that_stays_is_reported_as_such() =>
         Assert.IsType<Outcome.InDoubt>(await SendAsync(new ScriptedBook(InDoubt), pauses: 11));
 
-    [Fact]
-    public async Task An_entry_that_the_book_refuses_is_named_by_its_row()
-    {
-        var file = await Journal.BeancountAsync("x A 1 USD", "x B -1 USD");
-        var book = new ScriptedBook(id => new Outcome.Rejected(id, "amount-overflow", "Too much."));
-        var error = await Assert.ThrowsAsync<ImportException>(() =>
-            new Importer(book, new Delivery(book, TimeProvider.System)).ImportAsync([file]));
-        Assert.Equal("f.csv, row 2: Too much.", error.Message);
-    }
-
     private static async Task<Outcome> SendAsync(ScriptedBook book, int pauses)
     {
         var time = new ManualTime();

@@ -68,8 +68,8 @@ public sealed class SpreadsheetTests
     public async Task Three_decimals_in_a_currency_that_has_fewer_get_a_warning()
     {
         Assert.Empty((await Journal.ReadAsync(HledgerCsv)).Notes);
-        Assert.Equal(["f.csv, row 2: '1,250' was read as 1.250 JPY, because an unchanged export has no digit groups."],
-            (await Journal.ReadAsync(HledgerCsv.Replace("F", "JPY", StringComparison.Ordinal))).Notes);
+        Assert.Equal(["f.csv, row 2: '1,250' was read as 1.250 EUR, because an unchanged export has no digit groups."],
+            (await Journal.ReadAsync(HledgerCsv.Replace("F", "EUR", StringComparison.Ordinal))).Notes);
     }
 
     [Theory]

@@ -1,6 +1,5 @@
 using System.Globalization;
-using System.Text;
-using Bank.Import;
+using CsvHelper;
 using Daybook.Servers.Processes;
 
 namespace Bank.Tests.Running;
@@ -31,15 +30,14 @@ internal static class ReferenceBalances
         string csv, Func<IReadOnlyList<string>, IEnumerable<(string Key, decimal Amount)>> rows)
     {
         var balances = new SortedDictionary<string, decimal>(StringComparer.Ordinal);
-        var isHeader = true;
-        await foreach (var record in CsvReader.ReadAsync(new MemoryStream(Encoding.UTF8.GetBytes(csv)), "balances"))
+        using var reader = CsvReader.FromText(csv, new CsvReaderOptions { Separator = ',', TrimWhitespace = true });
+        while (await reader.ReadAsync())
         {
-            foreach (var (key, amount) in isHeader ? [] : rows(record.Cells))
+            foreach (var (key, amount) in rows([.. Enumerable.Range(0, reader.FieldCount).Select(i => reader.GetString(i).Trim())]))
             {
                 if (amount != 0)
                     balances.Add(key, amount);
             }
-            isHeader = false;
         }
         return balances;
     }
