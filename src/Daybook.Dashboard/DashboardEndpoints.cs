@@ -4,6 +4,7 @@ using Daybook.Dashboard.Actions;
 using Daybook.Dashboard.History;
 using Daybook.Dashboard.Pages;
 using Daybook.Dashboard.Queries;
+using Daybook.Dashboard.Tenants;
 using Daybook.Hosting;
 using Daybook.Plugins;
 using Microsoft.AspNetCore.Builder;
@@ -51,7 +52,7 @@ public static class DashboardEndpoints
 
         var group = endpoints.MapGroup(prefix).WithTags("Daybook dashboard").ExcludeFromDescription();
         var guard = PageGuard.Of(options.Token, options.AllowLocalRequests, services);
-        group.AddEndpointFilter(guard.InvokeAsync).AddEndpointFilter(ProblemFilter.InvokeAsync);
+        group.AddEndpointFilter(guard.InvokeAsync).AddEndpointFilter(ProblemFilter.InvokeAsync).AddEndpointFilter(TenantLimit.FilterAsync);
         PageAssets.Map(group);
         var operations = new HostedOperations(services, options.Book, () => PluginsOf(services.GetKeyedService<IPlugins>(options.Book)));
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(operations.Dispose);
@@ -67,7 +68,8 @@ public static class DashboardEndpoints
     {
         var history = new CommandHistory(services.GetRequiredService<TimeProvider>(), book);
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(history.Dispose);
-        group.MapGet("api/history", IResult () => TypedResults.Json(history.Read(), HistoryJson.Default.HistoryReport));
+        group.MapGet("api/history", IResult () => TypedResults.Json(history.Read(), HistoryJson.Default.HistoryReport))
+            .WithMetadata(TenantAware.Mark);
     }
 
     private static IEnumerable<PluginRow> PluginsOf(IPlugins? plugins) =>

@@ -1,4 +1,5 @@
 using Daybook.Core.Operations;
+using Daybook.Dashboard.Tenants;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -13,8 +14,9 @@ internal sealed class ActionEndpoints(HostedOperations book)
     /// <param name="guard">Decides who may act; null for nobody.</param>
     public static void Map(RouteGroupBuilder group, HostedOperations book, ActionGuard? guard)
     {
+        AccessNote.Map(group, guard);
         if (guard is null)
-            group.MapGet("api/actions", () => TypedResults.Json([], ActionJson.Default.StringArray));
+            group.MapGet("api/actions", () => TypedResults.Json([], ActionJson.Default.StringArray)).WithMetadata(TenantAware.Mark);
         else
             new ActionEndpoints(book).MapAll(new ActionRoutes(group, guard));
     }
@@ -23,32 +25,40 @@ internal sealed class ActionEndpoints(HostedOperations book)
     {
         routes.MapLists(Possible);
         routes.Map<Resumption>("resume", Risk.Routine,
+            body => Reach.OfStreams(token => book.FailedStreamsAsync(body.Projection, body.Partition, body.Skip, token)),
             (user, body, token) => book.ResumeAsync(user, body.Projection, body.Partition, body.Skip, token),
             irreversibleForm: ("skip", body => body.Skip is not null));
-        routes.Map<Settlement>("settle", Risk.Routine, (user, body, token) => book.SettleAsync(user, body.Partition, token));
-        routes.Map<Rebuild>("rebuild", Risk.Routine, (user, body, token) => book.RebuildAsync(user, body.Projection, token));
-        routes.Map<Move>("move", Risk.Routine, (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
-        routes.Map<PauseChange>("pause-consumer", Risk.Routine,
+        routes.Map<Settlement>("settle", Risk.Routine, Reach.WholeBook,
+            (user, body, token) => book.SettleAsync(user, body.Partition, token));
+        routes.Map<Rebuild>("rebuild", Risk.Routine, Reach.WholeBook,
+            (user, body, token) => book.RebuildAsync(user, body.Projection, token));
+        routes.Map<Move>("move", Risk.Routine, Reach.WholeBook,
+            (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
+        routes.Map<PauseChange>("pause-consumer", Risk.Routine, Reach.WholeBook,
             (user, body, token) => book.PauseConsumerAsync(user, body.Name, body.Reason, token));
-        routes.Map<PauseChange>("resume-consumer", Risk.Routine, (user, body, token) => book.ResumeConsumerAsync(user, body.Name, token));
-        routes.MapWithResult<RewindOrder>("rewind", Risk.Irreversible, RewindAsync);
-        routes.MapWithResult<Letter>("replay", Risk.Routine, ReplayAsync);
-        routes.MapWithResult<Letter>("drop", Risk.Irreversible, DropAsync);
-        routes.Map<Acceptance>("accept", Risk.Irreversible,
+        routes.Map<PauseChange>("resume-consumer", Risk.Routine, Reach.WholeBook,
+            (user, body, token) => book.ResumeConsumerAsync(user, body.Name, token));
+        routes.MapWithResult<RewindOrder>("rewind", Risk.Irreversible, Reach.WholeBook, RewindAsync);
+        routes.MapWithResult<Letter>("replay", Risk.Routine, body => Reach.OfStreams([body.Stream]), ReplayAsync);
+        routes.MapWithResult<Letter>("drop", Risk.Irreversible, body => Reach.OfStreams([body.Stream]), DropAsync);
+        routes.Map<Acceptance>("accept", Risk.Irreversible, Reach.WholeBook,
             (user, body, token) => book.AcceptIncompleteAsync(user, body.Projection, token));
-        routes.Map<Acceptance>("accept-order", Risk.Irreversible,
+        routes.Map<Acceptance>("accept-order", Risk.Irreversible, Reach.WholeBook,
             (user, body, token) => book.AcceptOrderAsync(user, body.Projection, token));
-        routes.Map<Retirement>("retire-subscription", Risk.Irreversible,
+        routes.Map<Retirement>("retire-subscription", Risk.Irreversible, Reach.WholeBook,
             (user, body, token) => book.RetireSubscriptionAsync(user, body.Subscription, token));
-        routes.Map<Finalization>("finalize", Risk.Irreversible, (user, _, token) => book.FinalizeUpgradeAsync(user, token));
-        routes.MapWithResult<Truncation>("truncate", Risk.Irreversible, TruncateAsync);
-        routes.MapWithResult<Redaction>("redact", Risk.Irreversible, RedactAsync);
-        routes.MapWithResult<Deletion>("delete-aggregates", Risk.Irreversible, DeleteAsync);
-        routes.MapWithResult<TenantChange>("delete-tenant", Risk.Irreversible, async (user, body, token) =>
-            new ActionResult((await book.DeleteTenantAsync(user, body.Tenant, body.Force, token).ConfigureAwait(false)).ToString()));
+        routes.Map<Finalization>("finalize", Risk.Irreversible, Reach.WholeBook,
+            (user, _, token) => book.FinalizeUpgradeAsync(user, token));
+        routes.MapWithResult<Truncation>("truncate", Risk.Irreversible, Reach.WholeBook, TruncateAsync);
+        routes.MapWithResult<Redaction>("redact", Risk.Irreversible, body => Reach.OfStreams([body.Stream], body.Tenant), RedactAsync);
+        routes.MapWithResult<Deletion>("delete-aggregates", Risk.Irreversible,
+            body => Reach.OfStreams(body.Streams ?? [], body.Tenant), DeleteAsync);
+        routes.MapWithResult<TenantChange>("delete-tenant", Risk.Irreversible, body => Reach.OfTenant(body.Tenant),
+            async (user, body, token) =>
+                new ActionResult((await book.DeleteTenantAsync(user, body.Tenant, body.Force, token).ConfigureAwait(false)).ToString()));
         foreach (var verb in new[] { "suspend", "resume" })
-            routes.Map<TenantChange>(
-                $"{verb}-tenant", Risk.Routine, (user, body, token) => book.ChangeTenantAsync(user, verb, body.Tenant, token));
+            routes.Map<TenantChange>($"{verb}-tenant", Risk.Routine, body => Reach.OfTenant(body.Tenant),
+                (user, body, token) => book.ChangeTenantAsync(user, verb, body.Tenant, token));
     }
 
     private async Task<ActionResult> RewindAsync(string user, RewindOrder body, CancellationToken cancellationToken)

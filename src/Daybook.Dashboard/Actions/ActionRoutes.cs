@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.AspNetCore;
+using Daybook.Dashboard.Tenants;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -17,7 +18,8 @@ internal enum Risk
     Routine,
 }
 
-/// <summary>Maps actions behind their guard. An action cannot be mapped without its <see cref="Risk"/>.</summary>
+/// <summary>Maps actions behind their guard. An action cannot be mapped without its <see cref="Risk"/> and its <see cref="Reach"/>.
+/// </summary>
 internal sealed class ActionRoutes(RouteGroupBuilder group, ActionGuard guard)
 {
     private static readonly JsonSerializerOptions s_strict =
@@ -34,10 +36,10 @@ internal sealed class ActionRoutes(RouteGroupBuilder group, ActionGuard guard)
     }
 
     /// <summary>Maps an action without a result.</summary>
-    public void Map<TBody>(string name, Risk risk, Func<string, TBody, CancellationToken, Task> act,
+    public void Map<TBody>(string name, Risk risk, Func<TBody, Reach> reachOf, Func<string, TBody, CancellationToken, Task> act,
         (string Name, Func<TBody, bool> Matches)? irreversibleForm = null)
         where TBody : notnull =>
-        MapWithResult<TBody>(name, risk, async (user, body, token) =>
+        MapWithResult<TBody>(name, risk, reachOf, async (user, body, token) =>
         {
             await act(user, body, token).ConfigureAwait(false);
             return new ActionResult();
@@ -45,9 +47,11 @@ internal sealed class ActionRoutes(RouteGroupBuilder group, ActionGuard guard)
 
     /// <param name="name">The last segment of the route.</param>
     /// <param name="risk">Which policies it needs.</param>
+    /// <param name="reachOf">Whose data it changes.</param>
     /// <param name="act">Runs it for a user.</param>
     /// <param name="irreversibleForm">The bodies that make a routine action irreversible, and its name then.</param>
-    public void MapWithResult<TBody>(string name, Risk risk, Func<string, TBody, CancellationToken, Task<ActionResult>> act,
+    public void MapWithResult<TBody>(
+        string name, Risk risk, Func<TBody, Reach> reachOf, Func<string, TBody, CancellationToken, Task<ActionResult>> act,
         (string Name, Func<TBody, bool> Matches)? irreversibleForm = null)
         where TBody : notnull
     {
@@ -61,9 +65,11 @@ internal sealed class ActionRoutes(RouteGroupBuilder group, ActionGuard guard)
             var body = await JsonBody.ReadAsync<TBody>(context.Request, s_strict).ConfigureAwait(false);
             if (irreversibleForm is { } form && form.Matches(body))
                 await guard.RequireIrreversibleAsync(context, form.Name).ConfigureAwait(false);
+            if (TenantLimit.Of(context.Request) is { } limit)
+                await reachOf(body).RequireWithinAsync(limit, cancellationToken).ConfigureAwait(false);
             var result = await act(ActionGuard.NameOf(context.User), body, cancellationToken).ConfigureAwait(false);
             return TypedResults.Json(result, ActionJson.Default.ActionResult);
-        }).RequireAuthorization(guard.Policy);
+        }).RequireAuthorization(guard.Policy).WithMetadata(TenantAware.Mark);
     }
 
     private void MapList(string route, Func<string[], string[]> ofDenied) => group.MapGet(route, async (HttpRequest request) =>
@@ -72,5 +78,5 @@ internal sealed class ActionRoutes(RouteGroupBuilder group, ActionGuard guard)
         if (await guard.MayActAsync(request.HttpContext).ConfigureAwait(false))
             names = ofDenied(await guard.MayActIrreversiblyAsync(request.HttpContext).ConfigureAwait(false) ? [] : [.. _irreversible]);
         return TypedResults.Json(names, ActionJson.Default.StringArray);
-    });
+    }).WithMetadata(TenantAware.Mark);
 }

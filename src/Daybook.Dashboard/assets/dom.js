@@ -1,5 +1,5 @@
 // The few helpers that every page needs. All text passes through them, and loses the chosen tenant's prefix here.
-import { withPlainKeys } from './tenant.js';
+import { tenantHeaders, withPlainKeys } from './tenant.js';
 
 const plain = value => typeof value === 'string' ? withPlainKeys(value) : value;
 
@@ -111,7 +111,7 @@ export const plural = (count, one, many = one + 's') => `${number(count)} ${coun
 
 /** Data of this server. The message of a problem is that of the error. */
 export async function fetchJson(address, options) {
-  const answer = await fetch(address, { ...options, headers: { Accept: 'application/json', ...options?.headers } });
+  const answer = await fetch(address, { ...options, headers: { Accept: 'application/json', ...tenantHeaders, ...options?.headers } });
   if (answer.status === 204) return null;
   const refusal = `The server returned HTTP ${answer.status}.`;
   if (answer.redirected || !answer.headers.get('content-type')?.includes('json')) throw new Error(answer.ok ? 'Sign in again, then reload the page.' : refusal);

@@ -8,6 +8,9 @@ export const tenant = new URLSearchParams(location.search).get('tenant') ?? '';
 /** What a query string gets to ask for the tenant. */
 export const tenantQuery = tenant ? `&tenant=${encodeURIComponent(tenant)}` : '';
 
+/** Every request has these headers, and the server refuses or leaves out what is not the tenant's. */
+export const tenantHeaders = tenant ? { 'Daybook-Tenant': encodeURIComponent(tenant) } : {};
+
 /** Ends a sentence about a list. */
 export const ofTenant = tenant ? ` for tenant ${tenant}` : '';
 
