@@ -6,6 +6,8 @@ namespace Daybook.Cli.Outcomes;
 /// <summary>Puts what a book has recorded about a command into words.</summary>
 internal static class OutcomeText
 {
+    private const string Removed = "removed with a deleted aggregate";
+
     public static string Sentence(OutcomeReport outcome) => outcome.Outcome switch
     {
         "accepted" => $"Accepted at position {outcome.Position}; its aggregate has version {outcome.Version}.",
@@ -20,6 +22,7 @@ internal static class OutcomeText
     public static string Reason(OutcomeReport outcome) => outcome switch
     {
         { Outcome: "conflict" } => $"conflict (the stream had version {outcome.Version})",
+        { IsRemoved: true } => $"its reason was {Removed}",
         { HasPersonalDetail: true } => $"{outcome.Reason} (the detail contains personal data)",
         { Detail: { } detail } => $"{outcome.Reason} ({detail})",
         _ => outcome.Reason!,
@@ -31,9 +34,10 @@ internal static class OutcomeText
         (string Name, string? Value)[] facts = outcome.Time is null ? [] :
         [
             ("time", Time(outcome)),
-            ("command", outcome.Type ?? "not known here; ask a running node that handles it, with --book http://HOST:PORT"),
+            ("command", outcome.Type
+                ?? (outcome.IsRemoved ? Removed : "not known here; ask a running node that handles it, with --book http://HOST:PORT")),
             ("aggregates", Aggregates(outcome)),
-            ("user", outcome.User ?? "not recorded"),
+            ("user", outcome.User ?? (outcome.IsRemoved ? Removed : "not recorded")),
             ("tenant", outcome.Tenant),
             ("correlation", outcome.CorrelationId),
             ("caused by", outcome.CausationId),
@@ -47,7 +51,7 @@ internal static class OutcomeText
 
     public static string Aggregates(OutcomeReport outcome) => (outcome.Aggregates, outcome.HasAllAggregates) switch
     {
-        (null or [], true) => "none got events",
+        (null or [], true) => outcome.IsRemoved ? "deleted" : "none got events",
         (null or [], _) => outcome.Outcome == "accepted" ? "not known; its record was deleted" : "not recorded",
         ({ } all, true) => string.Join(", ", all),
         ({ } some, _) => $"{string.Join(", ", some)}, and maybe others",

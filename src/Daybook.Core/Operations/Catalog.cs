@@ -27,6 +27,7 @@ internal static class Catalog
         StreamQueries.Categories,
         StreamQueries.Events,
         StreamQueries.State,
+        DatedVersion.OfStream,
         RecordPage.OfStream,
         RecordPage.OfPartition,
         ExportedBook.Describe,

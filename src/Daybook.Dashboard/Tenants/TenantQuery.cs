@@ -97,7 +97,7 @@ internal sealed class TenantQuery(
         return report;
     }
 
-    /// <summary>The book may have forgotten the command, so its events are checked too. Its effects in other tenants are left out.</summary>
+    /// <summary>The book may have forgotten the command, so its events are checked too. Effects in other tenants are left out.</summary>
     private async Task<byte[]> TrailAsync()
     {
         await OutcomeAsync().ConfigureAwait(false);

@@ -1,4 +1,4 @@
-import { ago, each, el, eventPath, fetchJson, number, row, tableOf, text, when } from './dom.js';
+import { agoNode, each, el, eventPath, fetchJson, number, row, tableOf, text } from './dom.js';
 import { isEngineEvent } from './engine.js';
 import { recentEvents } from './recent.js';
 import { rejectedList } from './rejected.js';
@@ -10,7 +10,7 @@ const countColumns = [
   { name: 'Command', class: 'wrap', show: r => r.command },
   { name: 'Outcome', class: 'wrap', show: r => el(['rejected', 'conflict'].includes(r.outcome) ? 'span' : 'span.bad', null, r.outcome.replace('in_doubt', 'in doubt')) },
   { name: 'Count', class: 'n', show: r => number(r.count) },
-  { name: 'Last', class: 'n', show: r => ago(r.last), title: r => when(r.last) },
+  { name: 'Last', class: 'n', show: r => agoNode(r.last) },
 ];
 
 const andMore = names => names.length > 1 ? `${names[0]} and ${names.length - 1} more` : names[0];
@@ -21,7 +21,7 @@ const valuesOf = (events, field) => [...new Set((events.every(isEngineEvent) ? e
 const commandColumns = [
   { name: 'Events', class: 'wrap', show: events => el('a', { href: eventPath(events[0]) }, andMore(valuesOf(events, 'type'))) },
   { name: 'Stream', class: 'wrap', show: events => andMore(valuesOf(events, 'stream')) },
-  { name: 'When', class: 'n', show: events => ago(events[0].time), title: events => when(events[0].time) },
+  { name: 'When', class: 'n', show: events => agoNode(events[0].time) },
 ];
 
 function section(title, columns, className = '') {

@@ -1,5 +1,7 @@
+import { deletionsOf } from './deletion.js';
 import { el, fetchJson, localZone, number, text, verbatim, when } from './dom.js';
-import { storedName } from './tenant.js';
+import { tenantChoice } from './notice.js';
+import { storedName, tenantIn } from './tenant.js';
 
 /** The address of the page. Streams are separated by line breaks, because a name may contain commas and spaces. */
 export const asOfPath = (...parts) => `#/as-of/${parts.map(encodeURIComponent).join('/')}`;
@@ -39,14 +41,17 @@ export function asOf(main, [names = '', moment = '', zoneName = localZone]) {
     history.replaceState(null, '', asOfPath(...Object.values(query)));
     results.replaceChildren();
     text(note, 'Reading…');
+    const stored = query.streams.split('\n').map(storedName);
     try {
-      const stored = query.streams.split('\n').map(storedName).join('\n');
-      const report = await fetchJson(`api/as-of?${new URLSearchParams({ ...query, streams: stored })}`);
+      const report = await fetchJson(`api/as-of?${new URLSearchParams({ ...query, streams: stored.join('\n') })}`);
       if (now !== turn) return;
       text(note, `As of ${when(report.time)}`);
       results.replaceChildren(...report.aggregates.map(result));
     } catch (error) {
-      if (now === turn) text(note, error.message);
+      const [deleted, choice] = await Promise.all([deletionsOf(stored), stored.every(tenantIn) ? '' : tenantChoice()]);
+      if (now !== turn) return;
+      text(note, deleted || error.message);
+      results.replaceChildren(deleted ? '' : choice);
     }
   }
 }

@@ -1,6 +1,7 @@
 import { el, fetchJson, text, verbatim } from './dom.js';
 import { runsTimers } from './engine.js';
 import { pathOf } from './lookup.js';
+import { tenantChoice } from './notice.js';
 import { ofTenant, tenantQuery } from './tenant.js';
 
 // Control characters often separate the parts of a key, but cannot be typed. The field has them as the tool prints them.
@@ -19,6 +20,7 @@ export function documents(main, [projection = '', key = '']) {
     el('form.search.lookup.document', { submit }, name, typed, el('button', { type: 'submit' }, 'Show'), names), note, result);
   fetchJson('api/projections').then(suggest, () => {}); // the lookup reports what is wrong
   if (projection && key) show();
+  if (key && !key.startsWith('@tenant:')) tenantChoice().then(choice => note.after(choice));
   return null;
 
   function suggest(runs) {

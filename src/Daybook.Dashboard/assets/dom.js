@@ -1,5 +1,5 @@
 // The few helpers that every page needs. All text passes through them, and loses the chosen tenant's prefix here.
-import { tenantHeaders, withPlainKeys } from './tenant.js';
+import { linkOf, tenantHeaders, withPlainKeys } from './tenant.js';
 
 const plain = value => typeof value === 'string' ? withPlainKeys(value) : value;
 
@@ -13,7 +13,7 @@ export function el(kind, attributes, ...children) {
   if (classes.length) node.className = classes.join(' ');
   for (const [name, value] of Object.entries(attributes ?? {})) {
     if (typeof value === 'function') node.addEventListener(name, value);
-    else if (value !== null && value !== undefined && value !== false) node.setAttribute(name, value === true ? '' : name === 'title' || name === 'aria-label' ? plain(value) : value);
+    else if (value !== null && value !== undefined && value !== false) node.setAttribute(name, value === true ? '' : name === 'title' || name === 'aria-label' ? plain(value) : name === 'href' ? linkOf(value) : value);
   }
   node.append(...children.flat().filter(child => child !== null && child !== undefined && child !== false).map(plain));
   return node;
@@ -101,6 +101,9 @@ export function ago(time) {
   return seconds < 2 ? 'just now' : `${Math.floor(count)} ${unit} ago`;
 }
 
+/** How long ago it was, as an element that the dashboard keeps up to date. */
+export const agoNode = (time, kind = 'time') => el(kind, { datetime: time, title: when(time), 'data-relative': true }, ago(time));
+
 /** JSON without its line breaks; those in texts are escaped. */
 export const oneLine = json => json.replace(/\n\s*/g, ' ');
 
@@ -109,12 +112,19 @@ export const eventPath = event => `#/commands/${event.commandId}/${event.positio
 
 export const plural = (count, one, many = one + 's') => `${number(count)} ${count === 1 ? one : many}`;
 
+/** The server has asked for a login instead of responding. */
+export class SignedOut extends Error {
+  message = 'Your sign-in has expired. Reload the page to sign in again.';
+}
+
 /** Data of this server. The message of a problem is that of the error. */
 export async function fetchJson(address, options) {
-  const answer = await fetch(address, { ...options, headers: { Accept: 'application/json', ...tenantHeaders, ...options?.headers } });
+  const answer = await fetch(address, { ...options, redirect: 'manual', headers: { Accept: 'application/json', ...tenantHeaders, ...options?.headers } });
   if (answer.status === 204) return null;
   const refusal = `The server returned HTTP ${answer.status}.`;
-  if (answer.redirected || !answer.headers.get('content-type')?.includes('json')) throw new Error(answer.ok ? 'Sign in again, then reload the page.' : refusal);
+  const isJson = answer.headers.get('content-type')?.includes('json');
+  if (answer.type === 'opaqueredirect' || answer.status === 401 || (answer.ok && !isJson)) throw new SignedOut();
+  if (!isJson) throw new Error(refusal);
   const body = await answer.json();
   if (!answer.ok) throw new Error(body.detail ?? body.title ?? refusal);
   return body;

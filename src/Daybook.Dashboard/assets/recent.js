@@ -5,6 +5,9 @@ import { isShown, tenantQuery } from './tenant.js';
 
 const MaxPartitions = 64, AtOnce = 4, MaxAge = 30_000;
 
+let removedAt = -Infinity;
+addEventListener('daybook-removal', () => removedAt = performance.now());
+
 /** Runs `work` for each item, a few at a time. */
 export function inParallel(items, work) {
   const waiting = [...items];
@@ -27,7 +30,7 @@ export async function eventsBetween(partition, from, to) {
 /** Makes a function that returns what `readTail` finds in the last records of the busiest partitions, newest first. */
 function tailReader({ maxRecords, maxPerPartition }, readTail) {
   let tails = new Map(); // a journal is read again when it has grown, and after a while: a removal rewrites records in place
-  const isFresh = (tail, head) => tail?.head === head && performance.now() - tail.readAt < MaxAge;
+  const isFresh = (tail, head) => tail?.head === head && tail.readAt > removedAt && performance.now() - tail.readAt < MaxAge;
   const tailOf = async ({ partition, head }, records) =>
     isFresh(tails.get(partition), head) ? tails.get(partition) : { head, readAt: performance.now(), items: await readTail(partition, records) };
   return async () => {

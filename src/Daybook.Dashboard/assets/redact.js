@@ -14,7 +14,7 @@ function askToRedact(stream, version) {
   const fields = el('textarea', { rows: 2, 'aria-label': 'Fields', placeholder: 'cardNumber\namount=0' });
   const reason = el('input', { type: 'text', 'aria-label': 'Reason' });
   const doubtful = el('input', { type: 'checkbox', 'aria-label': 'Include doubtful matches' });
-  const { force, label } = forceChoice();
+  const { force, label } = forceChoice(), close = () => dialog.remove();
   const report = el('pre', { 'aria-label': 'Dry run' }), status = el('p', { role: 'status' }), problem = el('p.bad', { role: 'alert' });
   const preview = el('button.main', { type: 'button', click: () => send(true) }, 'Dry run');
   const act = el('button.danger', { type: 'button', disabled: true, click: () => send(false) }, 'Redact');
@@ -26,11 +26,6 @@ function askToRedact(stream, version) {
     el('label.check', null, doubtful, 'Also replace the matches that the dry run lists as doubtful'),
     label, report, status, problem, el('div.acts', null, preview, act, cancel));
   let hasStarted = false;
-
-  function close() {
-    dialog.remove();
-    if (hasStarted) dispatchEvent(new HashChangeEvent('hashchange')); // the page has the old values
-  }
 
   async function send(dryRun) {
     const body = JSON.stringify({

@@ -1,5 +1,5 @@
 import { each, el, fetchJson, localZone, plural, row, tableOf, text, when } from './dom.js';
-import { aggregatesOf, commandLink, lines } from './lookup.js';
+import { aggregatesOf, commandLink, detailOf, lines, reasonOf, typeOf } from './lookup.js';
 import { inParallel, recentRejections } from './recent.js';
 import { ofTenant, tenantQuery } from './tenant.js';
 
@@ -7,8 +7,8 @@ import { ofTenant, tenantQuery } from './tenant.js';
 const Enough = 20, MaxRequests = 64, Records = 16_384;
 
 const columns = [
-  { name: 'Command', class: 'wrap', show: r => lines(r.type ?? 'Unknown type', r.user && `by ${r.user}`, commandLink({ ...r, command: r.id })), title: r => r.id },
-  { name: 'Reason', class: 'wrap', show: r => lines(r.reason, r.hasPersonalDetail ? 'The detail contains personal data.' : r.detail, r.aggregates ? aggregatesOf(r) : r.stream) },
+  { name: 'Command', class: 'wrap', show: r => lines(typeOf(r), r.user && `by ${r.user}`, commandLink({ ...r, command: r.id })), title: r => r.id },
+  { name: 'Reason', class: 'wrap', show: r => lines(reasonOf(r), detailOf(r), r.aggregates ? aggregatesOf(r) : r.stream) },
   { name: 'When', class: 'wrap', show: r => when(r.time) },
 ];
 

@@ -1,7 +1,9 @@
-import { ago, each, el, fetchJson, number, plural, row, tableOf, text, when } from './dom.js';
+import { deletionsOf } from './deletion.js';
+import { agoNode, each, el, fetchJson, number, plural, row, tableOf, text } from './dom.js';
 import { categoryOf, isEngineStream, learnCategories } from './engine.js';
+import { tenantChoice, whyUnknown } from './notice.js';
 import { recentEvents } from './recent.js';
-import { ofTenant, storedName, tenantQuery } from './tenant.js';
+import { ofTenant, storedName, tenant, tenantIn, tenantQuery } from './tenant.js';
 
 /** A search lists pages until it has about this many streams, or has some and has read this many pages. */
 const Enough = 500, MaxPages = 5;
@@ -12,7 +14,7 @@ const Preview = 10;
 const columns = [
   { name: 'Stream', class: 'wrap', show: s => el('a', { href: `#/streams/${encodeURIComponent(s.stream)}` }, s.stream), title: s => s.stream },
   { name: 'Events', class: 'n', show: s => number(s.version) },
-  { name: 'Last event', class: 'n', show: s => s.last ? ago(s.last) : 'deleted', title: s => s.last ? when(s.last) : '' },
+  { name: 'Last event', class: 'n', show: s => s.last ? agoNode(s.last) : 'deleted' },
 ];
 
 let searched = '';
@@ -30,7 +32,7 @@ function categorySection(name, choose) {
 }
 
 /** The streams of the book by category, newest first. The engine's own are listed only for a search. */
-export function search(main) {
+export function search(main, linked) {
   const input = el('input', {
     type: 'search', 'aria-label': 'Find streams', placeholder: 'Key (alice) or prefix (account/al)', spellcheck: 'false', autocomplete: 'off',
     input: () => {
@@ -38,13 +40,15 @@ export function search(main) {
       timer = setTimeout(find, 150);
     },
   });
-  const categories = el('div.chips', { role: 'group', 'aria-label': 'Categories' }), groups = el('div.groups');
+  const categories = el('div.chips', { role: 'group', 'aria-label': 'Categories' }), groups = el('div.groups'), hint = el('div');
   const note = el('p.empty', { role: 'status' }), more = el('button', { type: 'button', hidden: true, click: () => find(next) }, 'Load more');
   const partial = el('p.soft', { hidden: true }, 'Not all streams are listed. Search by key or prefix, or load more below.');
   let timer = 0, turn = 0, next = null, found = new Map();
-  input.value = searched;
-  main.replaceChildren(el('h1', null, 'Streams'), el('div.search', null, input, categories), partial, groups, note, more);
-  fetchJson('api/categories').then(names => categories.replaceChildren(...names.map(name => el('button', { type: 'button', click: () => choose(name) }, name))), () => {});
+  input.value = linked ?? searched;
+  if (linked) history.replaceState(null, '', '#/streams');
+  main.replaceChildren(el('h1', null, 'Streams'), el('div.search', null, input, categories), hint, partial, groups, note, more);
+  const known = fetchJson('api/categories').catch(() => []);
+  known.then(names => categories.replaceChildren(...names.map(name => el('button', { type: 'button', click: () => choose(name) }, name))));
   find();
   input.focus({ preventScroll: true });
   return null;
@@ -71,7 +75,8 @@ export function search(main) {
         show(streams, from = page.next);
         if (!from || streams.size - before >= Enough || (streams.size > before && pages >= MaxPages)) break;
       }
-      if (!from || before) return;
+      await explain(searched.trim(), isStale);
+      if (!from || before || isStale()) return;
       // Streams are listed in no order, so the newest of a large book come from the ends of its journals.
       const { items: events } = await recentEvents();
       await learnCategories(events);
@@ -90,6 +95,17 @@ export function search(main) {
     each(groups, [...byCategory].map(([name, its]) => ({ name, streams: its, most, isPartial: Boolean(next) })), group => group.name,
       group => categorySection(group.name, choose));
     partial.hidden = more.hidden = !next || !found.size;
-    text(note, found.size ? '' : next ? 'Searching…' : searched.trim() ? `No stream has that key or prefix${ofTenant}.` : `The book has no streams${ofTenant} yet.`);
+    text(note, found.size ? '' : 'Searching…');
+  }
+
+  /** Says where the search has not looked, and why it has found nothing. */
+  async function explain(typed, isStale) {
+    const isKey = typed && !typed.endsWith('/'), names = !isKey ? [] : typed.includes('/') ? [typed] : (await known).map(name => `${name}/${typed}`);
+    const choice = isKey && !tenantIn(typed) ? await tenantChoice(`#/streams//${encodeURIComponent(typed)}`) : '';
+    const why = found.size ? '' : await whyUnknown(tenant) || await deletionsOf(names.map(storedName))
+      || (typed ? `No stream${choice ? ' outside the tenants' : ''} has that key or prefix${ofTenant}.` : `The book has no streams${ofTenant} yet.`);
+    if (isStale()) return;
+    hint.replaceChildren(choice);
+    text(note, why);
   }
 }

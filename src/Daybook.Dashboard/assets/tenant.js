@@ -35,15 +35,27 @@ export const withPlainKeys = value => tenant ? value.replace(storedKey, (stored,
 /** The tenant of the first stored key in a text, if any. */
 export const tenantIn = value => [...value.matchAll(storedKey)][0]?.[1];
 
-/** Makes a field choose the tenant. The page is loaded again, so nothing of the former one is left. */
+/** The address of a page with another tenant, or with all if there is no name. */
+export function addressIn(name, hash = location.hash) {
+  const address = new URL(location.href);
+  if (name) address.searchParams.set('tenant', name);
+  else address.searchParams.delete('tenant');
+  address.hash = hash;
+  return address.href;
+}
+
+/** A link has a stored name. One of no tenant would be taken for the tenant's plain key, so it leads to all tenants. */
+export function linkOf(href) {
+  const [, stream] = /^#\/streams\/([^/]+)/.exec(href) ?? [];
+  return tenant && stream && !tenantIn(decodeURIComponent(stream)) ? addressIn('', href) : href;
+}
+
+/** Makes a field choose the tenant. The page is loaded again without its arguments, so nothing of the former one is left. */
 export function chooseTenantWith(input) {
   input.value = tenant;
+  addEventListener('pageshow', event => event.persisted && (input.value = tenant)); // after Back, it has the name that was typed
   input.addEventListener('change', () => {
-    const address = new URL(location.href), name = input.value.trim();
-    if (name === tenant || !input.reportValidity()) return;
-    if (name) address.searchParams.set('tenant', name);
-    else address.searchParams.delete('tenant');
-    address.hash = address.hash.replace(/^(#\/(streams|commands|rejections))\/.*/, '$1');
-    location.assign(address);
+    const name = input.value.trim();
+    if (name !== tenant && input.reportValidity()) location.assign(addressIn(name, location.hash.replace(/^(#\/(?!partitions|documents)[^/]+)\/.*/, '$1')));
   });
 }

@@ -2,6 +2,7 @@ import { ask, possibleActions } from './actions.js';
 import { each, el, plural, text, when } from './dom.js';
 import { listTenants } from './notice.js';
 import { forceChoice } from './removals.js';
+import { tenant as chosen } from './tenant.js';
 
 /** A listing asks every partition, so it is repeated less often while nothing is in progress. */
 const interval = 10_000;
@@ -52,7 +53,7 @@ export function tenants(main) {
   async function reload() {
     const [actions, all] = await Promise.all([possibleActions(), listTenants()]);
     dueAt = all.some(tenant => tenant.step) ? -Infinity : performance.now() + interval;
-    text(lead, all.length ? `${plural(all.length, 'tenant')}.` : 'No tenant has data in this book.');
+    text(lead, chosen ? `Only tenant ${chosen} is listed. Clear the tenant at the top to see all.` : all.length ? `${plural(all.length, 'tenant')}.` : 'No tenant has data in this book.');
     each(list, all, tenant => JSON.stringify(tenant), tenant => tenantItem(tenant, actions, reload));
     list.hidden = all.length === 0;
   }

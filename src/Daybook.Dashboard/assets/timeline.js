@@ -1,5 +1,5 @@
 import { el, fetchJson, plural, text, when } from './dom.js';
-import { aggregatesOf, commandLink, defaultTenant, detailOf, lookupForm, pathOf, reasonOf } from './lookup.js';
+import { aggregatesOf, commandLink, defaultTenant, detailOf, lookupForm, pathOf, reasonOf, typeOf } from './lookup.js';
 
 const actionOf = ({ type, timer, due }) => timer === undefined ? type
   : type.includes('cancelled') ? `Timer '${timer}' cancelled` : `Timer '${timer}' set${due ? ` for ${when(due)}` : ''}`;
@@ -11,7 +11,7 @@ const effectsOf = command => command.outcome !== 'accepted'
   : command.events.length ? command.events.map(eventLine) : [el('p', null, 'Accepted. Aggregates: ', aggregatesOf(command))];
 
 const commandItem = command => el('li', { 'data-depth': Math.min(command.depth, 8) },
-  el('p', null, el('b', null, command.type ?? 'Unknown type'), (command.sentBy ?? command.user) && ` sent by ${command.sentBy ?? command.user}`,
+  el('p', null, el('b', null, typeOf(command)), (command.sentBy ?? command.user) && ` sent by ${command.sentBy ?? command.user}`,
     command.tenant && `, tenant ${command.tenant}`, el('time.soft', { datetime: command.time }, ` ${when(command.time)}`)),
   el('p.soft', null, commandLink(command)), effectsOf(command));
 

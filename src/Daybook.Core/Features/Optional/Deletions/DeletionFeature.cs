@@ -2,14 +2,17 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
+using Daybook.Core.Operations;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
 /// <summary>Deletes single aggregates for good.</summary>
-internal sealed class DeletionFeature : BookFeature, IModelFeature
+internal sealed class DeletionFeature : BookFeature, IModelFeature, IHasQueries
 {
     public override IEnumerable<RequestType> Requests => [new(DeletionSurveyQuery.Number, DeletionSurveyQuery.Read)];
+
+    public IEnumerable<Query> Queries => [StreamDeletion.OfStream];
 
     public IJsonTypeInfoResolver Json => DeletionNoticeJson.Default;
 

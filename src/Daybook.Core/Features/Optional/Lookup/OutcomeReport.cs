@@ -25,6 +25,10 @@ internal sealed record OutcomeReport(
     /// <summary>Whether the detail is left out because it is encrypted.</summary>
     public bool HasPersonalDetail { get; init; }
 
+    /// <summary>Whether the deletion of an aggregate has removed its metadata. A rejection's reason is then not the original one.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRemoved { get; init; }
+
     /// <summary>Null if only the outcome is known. The following members are then empty too.</summary>
     public DateTimeOffset? Time { get; init; }
 
@@ -81,7 +85,7 @@ internal sealed record OutcomeReport(
         {
             Time = record.Time, Type = record.Type, Aggregates = [.. record.Aggregates.Select(stream => stream.Value)],
             HasAllAggregates = record.HasAllAggregates, User = record.User, Tenant = record.Tenant, CorrelationId = record.CorrelationId,
-            CausationId = record.CausationId, Headers = record.Headers,
+            CausationId = record.CausationId, Headers = record.Headers, IsRemoved = RemovedCommands.Has(command),
         };
     }
 

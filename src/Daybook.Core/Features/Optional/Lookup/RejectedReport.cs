@@ -32,10 +32,20 @@ internal sealed record RejectedReport(IReadOnlyList<RejectedCommand> Commands)
         var range = await client.Partitions.RecordedRangeAsync(partition, cancellationToken).ConfigureAwait(false);
         var found = await book.QueryAsync(QueryOf(partition, arguments), cancellationToken).ConfigureAwait(false);
         var journals = new OwnerJournals(client);
-        return new RejectedReport([.. found.Commands.Select(command => command with { Type = journals.TypeOf(command.Fingerprint) })])
-        {
-            Next = found.Next, IsTruncated = range.Start.Value > 0,
-        };
+        var commands = new List<RejectedCommand>();
+        foreach (var command in found.Commands)
+            commands.Add(await WithTypeAsync(command, partition, journals, cancellationToken).ConfigureAwait(false));
+        return new RejectedReport(commands) { Next = found.Next, IsTruncated = range.Start.Value > 0 };
+    }
+
+    /// <summary>A removed command has lost its fingerprint, but its header still names its type.</summary>
+    private static async Task<RejectedCommand> WithTypeAsync(
+        RejectedCommand command, PartitionId partition, OwnerJournals journals, CancellationToken cancellationToken)
+    {
+        if (!RemovedCommands.Has(command.Fingerprint, command.Reason))
+            return command with { Type = journals.TypeOf(command.Fingerprint) };
+        var logged = await journals.FindAsync(partition, new CommandId(command.Id), cancellationToken).ConfigureAwait(false);
+        return command with { IsRemoved = true, Type = logged is null ? null : RejectionHeaders.CommandOf(logged.Outcome, logged.Header) };
     }
 
     private static RejectedQuery QueryOf(PartitionId partition, QueryArguments arguments)
@@ -64,6 +74,10 @@ internal sealed record RejectedCommand(
 
     /// <summary>The name of its type; null if this process does not know the type.</summary>
     public string? Type { get; init; }
+
+    /// <inheritdoc cref="OutcomeReport.IsRemoved"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRemoved { get; init; }
 
     /// <summary>Who sent it; null if that is not known.</summary>
     public string? User { get; init; }

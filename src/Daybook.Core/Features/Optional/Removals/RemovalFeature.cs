@@ -15,7 +15,7 @@ internal sealed class RemovalFeature : BookFeature, IHasQueries
         new(RemovalMarksQuery.Number, RemovalMarksQuery.Read),
     ];
 
-    public IEnumerable<Query> Queries => [RemovalQuery.Unfinished];
+    public IEnumerable<Query> Queries => [RemovalQuery.Unfinished, RemovalMark.Latest];
 
     public override void Attach(Book book, FeatureParts parts)
     {
