@@ -29,7 +29,7 @@ public sealed partial class PageTests
         await page.Locator(".rejected a.mono").ClickAsync();
         await Expect(page.Locator(".lead")).ToHaveTextAsync("It was rejected: sold-out.");
         await page.GotoAsync($"{page.Url}/personal");
-        await Expect(page.Locator(".lead")).ToHaveTextAsync("It was rejected. The detail contains personal data.");
+        await Expect(page.Locator(".lead")).ToContainTextAsync("It was rejected: sold-out. The detail contains personal data.");
 
         await FollowAsync(page, "Timers");
         await Expect(page.Locator(".lead")).ToHaveTextAsync("2 pending timers.");

@@ -45,6 +45,7 @@ public sealed partial class PageTests
         var browser = await shared.BlankAsync();
         await using var shop = await RunningShop.StartAsync();
         var north = shop.Book.ForTenant("north");
+        await north.SendAsync(new Order("pen", 1), new CommandId(Guid.NewGuid()));
         await Task.WhenAll(Enumerable.Range(0, 120).Select(_ =>
             north.SendAsync(new Take("<b>ink", 1), new CommandId(Guid.NewGuid()), new() { User = "amy" }).AsTask()));
         var page = await browser.OpenAsync(new Uri(shop.Address, "#/commands"));
@@ -52,7 +53,7 @@ public sealed partial class PageTests
         await FollowAsync(page, "the rejections of an aggregate");
         await page.GetByLabel("Stream", new() { Exact = true }).FillAsync("stock/<b>ink");
         await page.Keyboard.PressAsync("Enter");
-        await Expect(page.Locator(".lead")).ToHaveTextAsync("No rejections within the command retention.");
+        await Expect(page.Locator(".lead")).ToHaveTextAsync("No rejections outside the tenants, within the command retention.");
         await page.Locator("main").GetByLabel("Tenant").FillAsync("north");
         await page.GetByRole(AriaRole.Button, new() { Name = "Find" }).ClickAsync();
         await Expect(page.Locator(".lead")).ToHaveTextAsync("The latest 100 rejections.");

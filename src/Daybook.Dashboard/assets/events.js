@@ -1,7 +1,7 @@
 import { fetchJson, number } from './dom.js';
 
-/** The server's page, and how many new events an update appends at most. */
-const PageSize = 50, MaxAppended = 500;
+/** The server's page, how many new events an update appends at most, and how many later ones a jump shows. */
+const PageSize = 50, MaxAppended = 500, Above = 4;
 
 /** The loaded events of a stream, newest first. They never have a gap, but may end before the stream does. */
 export function eventWindow(name) {
@@ -45,7 +45,7 @@ export function eventWindow(name) {
 
   async function include(version, isWanted) {
     if (!isWanted() || (version >= bottom() && version <= top())) return;
-    const page = await read(Math.min(version + PageSize / 2, events.last + 1));
+    const page = await read(Math.min(version + Above + 1, events.last + 1));
     if (page.events.length) replace(page);
     if (version < bottom()) throw new Error(`Version ${number(version)} was truncated or has expired.`);
   }

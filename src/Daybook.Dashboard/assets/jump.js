@@ -2,6 +2,9 @@ import { el, fetchJson, localZone, plural, when } from './dom.js';
 
 const datePattern = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/;
 
+/** This date leads to the first event that is retained, which need not be version 1. */
+const LongAgo = '1000-01-01';
+
 /** A date with an optional time, on the reader's clock unless it has an offset. Null if it is none. */
 function timeOf(typed) {
   const [, day, clock = '00:00', offset = ''] = datePattern.exec(typed) ?? [], time = new Date(`${day}T${clock}${offset}`);
@@ -25,5 +28,5 @@ export function jumpForm(go, last) {
   const input = el('input', { type: 'text', required: true, placeholder: '17 or 2026-03-31 14:00', spellcheck: 'false', autocomplete: 'off' });
   return el('form.filter.jump', { hidden: true, submit: event => { event.preventDefault(); go(input.value.trim()); } },
     el('label', null, `Go to a version or date (${localZone})`, input), el('button', { type: 'submit' }, 'Go'),
-    el('button', { type: 'button', click: () => go('1') }, 'First'), el('button', { type: 'button', click: () => go(`${last()}`) }, 'Latest'));
+    el('button', { type: 'button', click: () => go(LongAgo) }, 'First'), el('button', { type: 'button', click: () => go(`${last()}`) }, 'Latest'));
 }

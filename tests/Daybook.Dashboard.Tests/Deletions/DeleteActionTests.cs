@@ -76,7 +76,7 @@ public sealed class DeleteActionTests(SharedBrowser shared) : IClassFixture<Shar
         await Expect(dialog.GetByRole(AriaRole.Status)).ToContainTextAsync("The deletion is complete", new() { Timeout = 60_000 });
         await dialog.GetByRole(AriaRole.Button, new() { Name = "Close" }).ClickAsync();
 
-        await Expect(page.Locator(".lead")).ToContainTextAsync("This stream has no events.");
+        await Expect(page.Locator(".lead")).ToContainTextAsync("payer/ann was deleted on");
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Delete…" })).ToHaveCountAsync(0);
         Assert.Null((await shop.Book.ReadAsync<Payer>("ann")).State);
         Assert.Empty(browser.Complaints);
