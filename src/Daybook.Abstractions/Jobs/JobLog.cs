@@ -39,7 +39,7 @@ internal sealed partial class JobLog(JobOptions options, TimeProvider time, ILog
     /// <summary>A transient error is expected, and needs attention only if the job gets stuck.</summary>
     private void Failed(Exception failure)
     {
-        var reason = ExceptionText.Of(failure);
+        var reason = ExceptionText.Describe(failure);
         if (failure is DaybookException { IsTransient: true })
             LogRetrying(Title, reason);
         else

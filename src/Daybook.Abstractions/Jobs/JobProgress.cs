@@ -89,9 +89,12 @@ internal sealed class JobProgress(JobOptions options, TimeProvider time, Action 
     }
 
     /// <summary>An attempt has failed. This only records it; an exception from a step is logged too.</summary>
-    public void Fail(Exception error)
+    /// <param name="error">Why.</param>
+    /// <param name="kind">What remains of the error once the job has moved on; null for its code or type.</param>
+    public void Fail(Exception error, string? kind = null)
     {
-        var (kind, text) = (error is DaybookException known ? known.Code.ToString() : error.GetType().Name, ExceptionText.Of(error));
+        var text = ExceptionText.Describe(error);
+        kind ??= error is DaybookException known ? known.Code.ToString() : error.GetType().Name;
         lock (_lock)
         {
             (_error, _failures) = ((kind, time.GetUtcNow()), _failures + 1);

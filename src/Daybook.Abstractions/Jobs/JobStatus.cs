@@ -51,13 +51,17 @@ internal sealed record JobStatus(string Name, string? Instance, int? Partition, 
 
     public DateTimeOffset? LastSuccess { get; init; }
 
-    /// <summary>Once the job has recovered, only the kind of error remains: its message may quote data that is removed later.</summary>
+    /// <summary>Once the job has moved on, only the kind of error remains: its message may quote data that is removed later.</summary>
     public string? LastError { get; init; }
 
     public DateTimeOffset? LastErrorAt { get; init; }
 
     /// <summary>The number of failures since the job started.</summary>
     public long Failures { get; init; }
+
+    /// <summary>How many events a reaction has given up on that still wait as dead letters; set in reports for operators.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int DeadLetters { get; init; }
 
     /// <summary>For example "projection balances on partition 3".</summary>
     public string Title() => $"{Name}{(Instance is null ? "" : $" {Instance}")}{(Partition is null ? "" : $" on partition {Partition}")}";

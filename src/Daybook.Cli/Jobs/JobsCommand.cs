@@ -39,7 +39,8 @@ internal static class JobsCommand
     private static IEnumerable<string> TableOf(IReadOnlyCollection<JobStatus> jobs)
     {
         var rows = jobs.GroupBy(
-            job => (job.Name, job.Instance, job.Process, job is { State: JobState.Idle, LastError: null, Partition: >= 0 } ? null : job),
+            job => (job.Name, job.Instance, job.Process,
+                job is { State: JobState.Idle, LastError: null, DeadLetters: 0, Partition: >= 0 } ? null : job),
             (_, same) => new Row(same.MaxBy(job => job.LastSuccess)!, same.Count()));
         List<(string, Func<Row, object?>)> columns =
         [
@@ -54,7 +55,7 @@ internal static class JobsCommand
     }
 
     private static string? ErrorOf(JobStatus job) =>
-        job.Reason is not null ? "see below" : job.LastError is { } kind ? $"recovered from {kind}" : null;
+        job.Reason is not null ? "see below" : job.DeadLetters > 0 ? $"gave up; dead letters: {job.DeadLetters}" : job.LastError;
 
     private static string StateOf(JobStatus job) => job.State.ToString().ToLowerInvariant() +
         (job.NeedsRestart ? ", needs a restart" : job.IsStuck ? $", stuck for {job.StalledFor.TotalSeconds:F0} s" : "");

@@ -48,8 +48,8 @@ internal sealed class NodeProjections(BookOperations node, TextWriter output) : 
 
     private async Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken)
     {
-        await node.ResumeAsync(projection, partition, skip, cancellationToken).ConfigureAwait(false);
+        var note = await node.ResumeAsync(projection, partition, skip, cancellationToken).ConfigureAwait(false);
         var where = partition is null ? "in all parked partitions" : $"in partition {partition}";
-        await output.WriteLineAsync($"{projection} resumed {where}.").ConfigureAwait(false);
+        await output.WriteLineAsync($"{projection} resumed {where}. {note}".TrimEnd()).ConfigureAwait(false);
     }
 }

@@ -114,7 +114,7 @@ internal abstract partial class BookOperations : IAsyncDisposable
     public abstract Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="HostedOperations.ResumeAsync"/>
-    public Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken) =>
+    public Task<string?> ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken) =>
         ActAsync("resume", new() { ["projection"] = projection, ["partition"] = partition, ["skip"] = skip }, cancellationToken);
 
     /// <inheritdoc cref="HostedOperations.AcceptIncompleteAsync"/>

@@ -15,6 +15,7 @@ internal static class Catalog
         Overview.Summary,
         ProjectionRun.All,
         PauseList.All,
+        PendingRewind.All,
         DocumentReport.ByKey,
         JobsReport.All,
         MemoryReport.All,
@@ -56,6 +57,7 @@ internal static class Catalog
         OwnerQueries.Register(ListPausesQuery.Number, ListPausesQuery.Read);
         OwnerQueries.Register(PreviewRewindQuery.Number, PreviewRewindQuery.Read);
         OwnerQueries.Register(RewindQuery.Number, RewindQuery.Read);
+        OwnerQueries.Register(PendingRewindQuery.Number, PendingRewindQuery.Read);
         OwnerQueries.Register(DecisionsQuery.Number, DecisionsQuery.Read);
         OwnerQueries.Register(ShowDocumentQuery.Number, ShowDocumentQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);

@@ -23,22 +23,25 @@ internal sealed partial class HostedOperations
 
     /// <summary>Previews a rewind, and carries it out if that gives the confirmed count. A request that is refused is not recorded.
     /// </summary>
-    /// <returns>How many events it repeats, and a description.</returns>
+    /// <returns>How many events the reaction gets again, including those of earlier rewinds, and a description.</returns>
     public async Task<(long Events, string Note)> RewindAsync(string user, RewindOrder order, CancellationToken cancellationToken)
     {
         var control = await ControlAsync(order.Reaction, cancellationToken).ConfigureAwait(false);
         var preview = await order.PreviewAsync(control.WithUnhandled(order.IncludeUnhandled), cancellationToken).ConfigureAwait(false);
+        var pending = await PendingRewind.CountAsync(_book, preview.Reaction, order.IncludeUnhandled, cancellationToken)
+            .ConfigureAwait(false);
+        var events = preview.Events + (pending ?? 0);
         if (order.DryRun)
-            return (preview.Events, order.Describe(preview));
+            return (events, order.Describe(preview, pending));
         BookOperations.RequirePaused(await control.ListAsync(cancellationToken).ConfigureAwait(false), preview.Reaction);
-        order.RequireConfirmed(preview);
+        order.RequireConfirmed(events);
         var action = new OperatorAction(user, "rewind")
         {
-            Projection = preview.Reaction, Position = order.Position, Since = TimeText.Read(order.Since)?.Instant, Events = preview.Events,
+            Projection = preview.Reaction, Position = order.Position, Since = TimeText.Read(order.Since)?.Instant, Events = events,
         };
         await RecordAsync(action, cancellationToken).ConfigureAwait(false);
         await control.RewindAsync(preview, cancellationToken).ConfigureAwait(false);
-        return (preview.Events, order.Describe(preview));
+        return (events, order.Describe(preview, pending));
     }
 
     private async Task<ConsumerControl> ControlAsync(string name, CancellationToken cancellationToken)

@@ -20,6 +20,8 @@ namespace Daybook.Core.Operations;
 /// <param name="plugins">Lists the plugins that serve in this process.</param>
 internal sealed partial class HostedOperations(IServiceProvider services, string? key, Func<IEnumerable<PluginRow>> plugins) : IDisposable
 {
+    private const int ActionsAtOnce = 32;
+
     private readonly RunningBook _book = new(services, key, plugins);
 
     /// <summary>The route templates of all queries, each with the parameters of its query string.</summary>
@@ -44,17 +46,18 @@ internal sealed partial class HostedOperations(IServiceProvider services, string
         Catalog.Queries.First(query => query.Route == route).RespondAsync(_book, new QueryArguments(argument, notFound), cancellationToken);
 
     /// <summary>Retries or skips the event at which a projection is parked. Without a partition, retries wherever it is parked.</summary>
-    public async Task ResumeAsync(string user, string projection, int? partition, long? skip, CancellationToken cancellationToken)
+    /// <returns>A note if a retry has failed again, or has no result yet; otherwise null.</returns>
+    public async Task<string?> ResumeAsync(string user, string projection, int? partition, long? skip, CancellationToken cancellationToken)
     {
         var action = new OperatorAction(user, skip is null ? "retry" : "skip") { Projection = projection, Partition = partition };
         await RecordAsync(action with { Position = PositionOf(partition, skip) }, cancellationToken).ConfigureAwait(false);
-        var skipped = skip is { } offset ? new JournalOffset(offset) : default(JournalOffset?);
-        if (partition is { } number)
-            await _book.QueryAsync(new ResumeQuery(projection, new PartitionId(number), skipped), cancellationToken).ConfigureAwait(false);
-        else if (skip is null)
-            await RetryEverywhereAsync(projection, cancellationToken).ConfigureAwait(false);
-        else
+        if (skip is not { } offset)
+            return await RetryAsync(projection, partition, cancellationToken).ConfigureAwait(false);
+        if (partition is not { } number)
             throw new DaybookException(ErrorCode.InvalidArgument, "Specify the partition of the event to skip.");
+        await _book.QueryAsync(new ResumeQuery(projection, new PartitionId(number), new JournalOffset(offset)), cancellationToken)
+            .ConfigureAwait(false);
+        return null;
     }
 
     /// <summary>Accepts on every partition that a projection lacks deleted events. After a failure, call it again.</summary>
@@ -158,21 +161,38 @@ internal sealed partial class HostedOperations(IServiceProvider services, string
 
     public void Dispose() => _book.Dispose();
 
-    private async Task RecordAsync(OperatorAction action, CancellationToken cancellationToken)
+    private Task RecordAsync(OperatorAction action, CancellationToken cancellationToken) => RecordAllAsync([action], cancellationToken);
+
+    private async Task RecordAllAsync(IEnumerable<OperatorAction> actions, CancellationToken cancellationToken)
     {
         var client = await _book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        var body = JsonSerializer.SerializeToUtf8Bytes(action, OperatorActionJson.Default.OperatorAction);
-        var outcome = await client.Streams.AppendAsync(
-            OperatorAction.Stream, ExpectedVersion.Any, new[] { new EventData(OperatorAction.Type, body) },
-            new CommandId(Scheduler.ThreadPool.NewId()), null, cancellationToken).ConfigureAwait(false);
-        if (outcome is not Outcome.Accepted)
-            throw new DaybookException(ErrorCode.Unavailable, $"The action could not be recorded, so it was not done: {outcome}.");
+        var events = actions.Select(action =>
+            new EventData(OperatorAction.Type, JsonSerializer.SerializeToUtf8Bytes(action, OperatorActionJson.Default.OperatorAction)));
+        foreach (var some in events.Chunk(ActionsAtOnce))
+        {
+            var outcome = await client.Streams.AppendAsync(
+                OperatorAction.Stream, ExpectedVersion.Any, some, new CommandId(Scheduler.ThreadPool.NewId()), null, cancellationToken)
+                .ConfigureAwait(false);
+            if (outcome is not Outcome.Accepted)
+                throw new DaybookException(ErrorCode.Unavailable, $"The action could not be recorded, so it was not done: {outcome}.");
+        }
     }
 
-    private async Task RetryEverywhereAsync(string projection, CancellationToken cancellationToken)
+    private async Task<string?> RetryAsync(string projection, int? partition, CancellationToken cancellationToken)
     {
         var look = await _book.Watch.LookNowAsync(cancellationToken).ConfigureAwait(false);
         var runs = look.Report.Projections.Where(status => status.Projection.Name == projection).ToList();
+        if (partition is { } number)
+            await _book.QueryAsync(new ResumeQuery(projection, new PartitionId(number), null), cancellationToken).ConfigureAwait(false);
+        else
+            await RetryEverywhereAsync(projection, runs, cancellationToken).ConfigureAwait(false);
+        var retried = runs.FindAll(
+            status => status.State == ProjectionState.Parked && (partition is null || status.Partition.Value == partition));
+        return await RetryOutcome.WaitAsync(_book.Watch, retried, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task RetryEverywhereAsync(string projection, List<ProjectionStatus> runs, CancellationToken cancellationToken)
+    {
         if (runs.Count == 0)
             throw new DaybookException(ErrorCode.UnknownType,
                 $"No projection or reaction '{projection}' runs in this book. Specify a reaction as 'reaction:NAME'.");

@@ -24,9 +24,10 @@ internal sealed class ActionEndpoints(HostedOperations book)
     private void MapAll(ActionRoutes routes)
     {
         routes.MapLists(Possible);
-        routes.Map<Resumption>("resume", Risk.Routine,
+        routes.MapWithResult<Resumption>("resume", Risk.Routine,
             body => Reach.OfStreams(token => book.FailedStreamsAsync(body.Projection, body.Partition, body.Skip, token)),
-            (user, body, token) => book.ResumeAsync(user, body.Projection, body.Partition, body.Skip, token),
+            async (user, body, token) =>
+                new ActionResult(await book.ResumeAsync(user, body.Projection, body.Partition, body.Skip, token).ConfigureAwait(false)),
             irreversibleForm: ("skip", body => body.Skip is not null));
         routes.Map<Settlement>("settle", Risk.Routine, Reach.WholeBook,
             (user, body, token) => book.SettleAsync(user, body.Partition, token));

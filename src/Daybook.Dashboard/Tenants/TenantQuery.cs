@@ -24,7 +24,7 @@ internal sealed class TenantQuery(
         [
             "api/overview", "api/projections", "api/pauses", "api/jobs", "api/memory", "api/parts", "api/partitions",
             "api/partitions/{partition:int}", "api/ledgers", "api/ledgers/{partition:int}", "api/categories", "api/removals",
-            "api/removal-mark", "api/upgrade", "api/side-effects",
+            "api/removal-mark", "api/upgrade", "api/side-effects", "api/rewinds",
         ]),
         (query => query.RefuseAsync(), ["api/export", "api/export/{partition:int}", "api/transactions"]),
         (query => query.OfStreamsAsync("stream"), ["api/events", "api/state", "api/records", "api/version", "api/deletion"]),

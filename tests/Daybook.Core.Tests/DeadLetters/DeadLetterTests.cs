@@ -20,14 +20,15 @@ public sealed class DeadLetterTests
         var letter = await book.ChargeAsync("a", failures: 1);
 
         var recorded = await book.Streams.ReadAsync(letter!.Stream).LastAsync();
-        Assert.Equal((Charge.Name, 2, "test.changed", 1, "Declined in attempt 1."),
+        Assert.Equal((Charge.Name, 2, "test.changed", 1, "InvalidOperationException: Declined in attempt 1."),
             (letter.Reaction, letter.Version.Value, letter.Type, letter.Attempts, letter.Error));
         Assert.Equal(IdempotencyId.Of(Charge.Name, recorded).Value, letter.Id);
         Assert.Null(await book.ChargeAsync("a", failures: 0));
         Assert.Equal(recorded.Position.Partition, Assert.Single(book.Projections.Status, status => status.DeadLetters == 1).Partition);
         Assert.Equal([letter], await book.DeadLetters.ListAsync("reaction:charge"));
         Assert.Empty(await book.DeadLetters.ListAsync("other"));
-        Assert.Contains("Warning: Reaction 'charge' dead-lettered version 2 of stream 'wallet/a' after 1 attempts: Declined in attempt 1.",
+        Assert.Contains("Warning: Reaction 'charge' dead-lettered version 2 of stream 'wallet/a' after 1 attempts: " +
+            "InvalidOperationException: Declined in attempt 1.",
             _billing.Log.Lines);
     }
 
@@ -38,13 +39,13 @@ public sealed class DeadLetterTests
         await using (var first = await _billing.OpenAsync())
         {
             letter = await first.ChargeAsync("a", failures: 2);
-            Assert.Equal("Declined in attempt 2.", (await first.ReplayAsync(letter)).Error);
+            Assert.Equal("InvalidOperationException: Declined in attempt 2.", (await first.ReplayAsync(letter)).Error);
         }
         await using var book = await _billing.OpenAsync();
         await book.Jobs.IdleAsync();
         Assert.Equal(1, book.CountedLetters());
         var updated = Assert.Single(await book.DeadLetters.ListAsync());
-        Assert.Equal((2, "Declined in attempt 2."), (updated.Attempts, updated.Error));
+        Assert.Equal((2, "InvalidOperationException: Declined in attempt 2."), (updated.Attempts, updated.Error));
 
         Assert.True((await book.ReplayAsync(letter)).Succeeded);
 
@@ -119,7 +120,7 @@ public sealed class DeadLetterTests
 
         Assert.Equal([first!, second!], await here.Client.Partitions.QueryAsync(new DeadLettersQuery(there, Charge.Name), default));
         Assert.Equal(2, Assert.Single((await here.Client.Partitions.QueryAsync(new StatusQuery(there), default)).Projections).DeadLetters);
-        Assert.Equal("Declined in attempt 2.", (await here.ReplayAsync(first)).Error);
+        Assert.Equal("InvalidOperationException: Declined in attempt 2.", (await here.ReplayAsync(first)).Error);
         Assert.True((await here.ReplayAsync(first)).Succeeded);
         Assert.True(await here.DropAsync(second));
 
@@ -136,8 +137,8 @@ public sealed class DeadLetterTests
         await book.Projections.WaitForAsync("reaction:greeting", registered.Position);
 
         var letter = Assert.Single(await book.DeadLetters.ListAsync());
-        Assert.Equal("Nobody is called ***.", letter.Error);
-        Assert.Equal("Nobody is called ***.", (await book.ReplayAsync(letter)).Error);
+        Assert.Equal("InvalidOperationException: Nobody is called ***.", letter.Error);
+        Assert.Equal("InvalidOperationException: Nobody is called ***.", (await book.ReplayAsync(letter)).Error);
 
         await book.PersonalData.ForgetAsync(Shop.Ann);
         Assert.True((await book.ReplayAsync(letter)).Succeeded);

@@ -35,7 +35,8 @@ public sealed class JobSupervisorTests
             Assert.False(second < 30 && job.Status().IsStuck);
             await PassAsync(jobs, seconds: 1).ConfigureAwait(false);
         }
-        Assert.True(job.Status() is { IsStuck: true, State: JobState.Failing, LastError: "Card 4000", LastSuccess: null });
+        Assert.True(job.Status() is { IsStuck: true, State: JobState.Failing, LastSuccess: null });
+        Assert.Equal("FormatException: Card 4000", job.Status().LastError);
         Assert.InRange(steps, 5, 10);
 
         isBroken = false;

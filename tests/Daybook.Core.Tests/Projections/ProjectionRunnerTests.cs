@@ -87,7 +87,8 @@ public sealed class ProjectionRunnerTests
         await runs.Host.AttachAsync(_feed);
 
         await runs.Time.NextTimerAsync(Runs.Limit);
-        Assert.Equal((ProjectionState.Retrying, "no connection", 1), (runs.Status.State, runs.Status.Error, runs.Status.FailedAttempts));
+        Assert.Equal((ProjectionState.Retrying, "IOException: no connection", 1),
+            (runs.Status.State, runs.Status.Error, runs.Status.FailedAttempts));
         runs.Time.Advance(await runs.Time.NextTimerAsync(Runs.Limit));
         await runs.AppliedAsync(last);
 

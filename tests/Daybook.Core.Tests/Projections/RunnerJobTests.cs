@@ -79,7 +79,7 @@ public sealed class RunnerJobTests
         var waiting = host.WaitForAsync(Runs.Tally, _feed.Append("s", new Added(1, "a")), Runs.Limit);
         await host.Context.Jobs.SettledAsync(Runs.Limit);
 
-        Assert.Equal(BrokenDecoder.Message, Assert.Single(host.Context.Jobs.Status()).Reason);
+        Assert.Equal($"InvalidOperationException: {BrokenDecoder.Message}", Assert.Single(host.Context.Jobs.Status()).Reason);
         _time.Advance(s_overMinute);
         await waiting;
         Assert.Equal(2, (await model.GetAsync("a"))!.Sum);

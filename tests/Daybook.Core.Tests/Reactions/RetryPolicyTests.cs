@@ -24,7 +24,7 @@ public sealed class RetryPolicyTests
             await host.PassedAsync(events[0]);
             Assert.Equal((ProjectionState.Parked, events[1], null),
                 (host.Status.State, host.Status.ParkedAt?.Position, host.Status.RetryingAt));
-            Assert.Contains("gave up after attempt 3: busy", host.Status.Error, StringComparison.Ordinal);
+            Assert.Contains("gave up after attempt 3: IOException: busy", host.Status.Error, StringComparison.Ordinal);
             host.Retry();
             await host.PassedAsync(events[2]);
         });

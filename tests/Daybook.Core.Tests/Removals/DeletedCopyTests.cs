@@ -71,7 +71,8 @@ public sealed class DeletedCopyTests
 
             await club.North.Admin.DeleteAggregatesAsync(s_annOnly);
 
-            Assert.Equal([ErasedErrors.Text, "Ann has 0."], (await club.Book.DeadLetters.ListAsync()).Select(letter => letter.Error));
+            Assert.Equal([ErasedErrors.Text, "IOException: Ann has 0."],
+                (await club.Book.DeadLetters.ListAsync()).Select(letter => letter.Error));
             Assert.Empty(await club.SearchAsync(Digits));
         });
     }

@@ -128,13 +128,18 @@ internal sealed class ProgressWatch(TimeProvider time, ILogger? logger = null)
         : book.Node.WhyNotReady ?? book.Beginning.Refusal?.Message ?? book.Storage.Why?.Message
             ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
 
+    /// <summary>The name and partition in the status of the consumer that a job runs, whichever build that is.</summary>
+    public static (string Name, int Partition)? ConsumerOf(JobStatus job) =>
+        job is { IsCritical: true, Instance: { } name, Partition: { } partition }
+            ? (job.Name == "projection" ? name.Split(' ')[0] : ProjectionId.ReactionPrefix + name, partition)
+            : null;
+
     /// <summary>A consumer that has halted is reported at once from its own status, and must not count twice.</summary>
     private static bool IsAmong(HashSet<(string, int)> halted, JobStatus job) =>
-        job is { IsCritical: true, State: JobState.Waiting or JobState.Failing, Instance: { } name, Partition: { } partition }
-        && halted.Contains((job.Name == "projection" ? name : ProjectionId.ReactionPrefix + name, partition));
+        job.State is JobState.Waiting or JobState.Failing && ConsumerOf(job) is { } consumer && halted.Contains(consumer);
 
     /// <summary>A consumer that is overdue while it runs is reported as a job.</summary>
-    private static bool IsHalted(ProjectionStatus status) => status is { State: ProjectionState.Parked or ProjectionState.Stopped }
+    public static bool IsHalted(ProjectionStatus status) => status is { State: ProjectionState.Parked or ProjectionState.Stopped }
         or { IsOverdue: true, State: ProjectionState.Starting or ProjectionState.Retrying };
 
     private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)

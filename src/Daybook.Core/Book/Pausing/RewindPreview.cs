@@ -14,7 +14,8 @@ public sealed class RewindPreview
     /// <summary>The name of the reaction, with the prefix <c>reaction:</c>.</summary>
     public string Reaction { get; }
 
-    /// <summary>How many events the reaction would get again. Those that do not concern it are not counted.</summary>
+    /// <summary>How many events this rewind would repeat. Those that do not concern the reaction are not counted.</summary>
+    /// <remarks>Events that an earlier rewind has yet to repeat come in addition.</remarks>
     public long Events => Shares.Sum(share => share.Events);
 
     /// <summary>Whether a partition goes back only to the start of its event log, because earlier events were truncated.</summary>

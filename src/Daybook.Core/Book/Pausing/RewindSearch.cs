@@ -49,6 +49,31 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
         return new(null, await _commands.FirstSinceAsync(start.Time.Value, first, cancellationToken).ConfigureAwait(false));
     }
 
+    /// <summary>Counts the events that earlier rewinds have yet to repeat. An open dashboard keeps asking, so the count is kept.</summary>
+    public async Task<long> CountPendingAsync(bool includesSkipped, CancellationToken cancellationToken)
+    {
+        var until = run.RepeatsUntil < _feed.Head ? run.RepeatsUntil : _feed.Head;
+        if (_handled >= until)
+            return 0;
+        if (!includesSkipped)
+            _skipped = await SkippedEvents.ReadAsync(book.Storage, run.Name, cancellationToken).ConfigureAwait(false);
+        var basis = (_handled, until, _ahead.Count, _skipped.Count);
+        if (run.Pending is { } known && known.Basis == basis)
+            return known.Events;
+        long events = 0;
+        for (var next = await ReadableFromAsync(_feed, _handled, cancellationToken).ConfigureAwait(false); next < until;)
+        {
+            var batch = await _feed.ReadPastCutCommitsAsync(next, RecordsAtOnce, null, cancellationToken).ConfigureAwait(false);
+            var pending = batch.Events.Where(each => each.Position.Offset < until && !_ahead.Contains(RecordOf(each)));
+            events += await CountAsync(pending, cancellationToken).ConfigureAwait(false);
+            next = batch.Next;
+        }
+        run.Pending = new(basis, events);
+        return events;
+    }
+
+    private static HandledRecord RecordOf(RecordedEvent recorded) => new(recorded.Position.Offset.Value, recorded.Metadata.CommandId.Value);
+
     private JournalOffset Limited(JournalOffset offset) => offset < _floor ? _floor : offset;
 
     private ValueTask<int> CountAsync(IEnumerable<RecordedEvent> events, CancellationToken cancellationToken) => run.CountAsync(
@@ -78,8 +103,6 @@ internal sealed class RewindSearch(RewindableRun run, BookProgress book, string 
         return new RewindShare(target, _handled, events, mayLackEvents, ahead);
 
         bool IsRepeated(RecordedEvent recorded) => recorded.Position.Offset >= cut && !earlier.Contains(recorded.Position.Offset);
-
-        static HandledRecord RecordOf(RecordedEvent recorded) => new(recorded.Position.Offset.Value, recorded.Metadata.CommandId.Value);
     }
 
     private async Task<RewindShare> ByRecordAsync(RewindStart start, CancellationToken cancellationToken)

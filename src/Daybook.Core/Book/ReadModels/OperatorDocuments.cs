@@ -37,22 +37,10 @@ internal sealed class OperatorDocuments(BookProjections projections, CurrentMode
         var json = models.Tenants.IsDeleted(QueryIndex.TenantOf(storedKey)?[TenantScope.Mark.Length..]) ? null
             : await read(projection.ReadModel!, storedKey, cancellationToken).ConfigureAwait(false);
         var note = projections.Progress.Pauses.IsPaused(name) ? "The projection is paused, so later events are not applied."
-            : LagOf(projection.Writer.Projection) is { } lag ? lag
             : json is not null ? null
             : category is null ? "A key is the exact text that the projection's KeysOf returns."
             : $"A key is the exact text after '{category}/' in the name of the aggregate's stream, even for a number, time or GUID.";
         return new ShownDocument(json, note, IsPartial: projections.Models.Plan.Site.IsSpread && !gate.IsShared);
-    }
-
-    /// <summary>Operators read stale documents, because they look at a read model most when it has stopped.</summary>
-    private string? LagOf(ProjectionId projection)
-    {
-        var rows = projections.Status.Where(row => row.Projection == projection && row.IsCurrent).ToList();
-        var behind = rows.Sum(row => row.Lag);
-        return rows.Exists(row => row.State is ProjectionState.Parked or ProjectionState.Stopped)
-            ? $"The projection has stopped, and is {behind} records behind on this node, so later events are not applied."
-            : behind > 0 ? $"The projection is {behind} records behind on this node."
-            : null;
     }
 
     /// <summary>Projections get events decrypted, and can copy a value to any member or key, where it outlives its subject's erasure. So

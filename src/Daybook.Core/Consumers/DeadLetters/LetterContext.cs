@@ -23,5 +23,5 @@ internal sealed record LetterContext(
 
     /// <summary>Describes an attempt that has just failed.</summary>
     public LetterFailure FailureOf(RecordedEvent recorded, int attempts, Exception error) =>
-        new(attempts, Time.GetUtcNow(), Decoder.Redact(recorded, ExceptionText.Of(error)));
+        new(attempts, Time.GetUtcNow(), Decoder.Redact(recorded, ExceptionText.Describe(error)));
 }

@@ -60,6 +60,6 @@ internal sealed class LetterIntake(LetterContext context, LetterIndex index)
     }
 
     private DaybookException NoRoom(Exception error) => new(ErrorCode.TooLarge,
-        $"{ExceptionText.Of(error).TrimEnd('.')}. There is no room for another dead letter: replay or drop some, or raise " +
+        $"{ExceptionText.Describe(error).TrimEnd('.')}. There is no room for another dead letter: replay or drop some, or raise " +
         $"{nameof(ProjectionOptions)}.{nameof(ProjectionOptions.MaxDeadLetters)} from {Limit}.", ExceptionText.Readable(error));
 }

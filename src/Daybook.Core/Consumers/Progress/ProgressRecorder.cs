@@ -38,6 +38,16 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
     /// <inheritdoc cref="ProgressState.Ahead"/>
     public IReadOnlyList<HandledRecord> Ahead { get; private set; } = [];
 
+    /// <inheritdoc cref="ProgressState.RepeatsUntil"/>
+    public JournalOffset RepeatsUntil
+    {
+        get
+        {
+            lock (_lock)
+                return _repeatsUntil;
+        }
+    }
+
     /// <summary>Whether it was rewound, and is not yet back where it was.</summary>
     public bool IsRepeating
     {

@@ -162,8 +162,8 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
         if (policy.Then == GiveUp.Park)
         {
             throw new PoisonEventException(run.Effect.Id.Name, recorded, !caller.IsTransient(error) ? error
-                : new DaybookException(ErrorCode.Unavailable, $"It gave up after attempt {delivery.Attempts}: {ExceptionText.Of(error)}",
-                    error));
+                : new DaybookException(
+                    ErrorCode.Unavailable, $"It gave up after attempt {delivery.Attempts}: {ExceptionText.Describe(error)}", error));
         }
         try
         {

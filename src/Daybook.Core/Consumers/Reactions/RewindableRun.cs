@@ -31,6 +31,12 @@ internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, IPartitio
     /// <inheritdoc cref="ProgressState.Ahead"/>
     public IReadOnlyList<HandledRecord> Ahead => Recorder.Ahead;
 
+    /// <inheritdoc cref="ProgressState.RepeatsUntil"/>
+    public JournalOffset RepeatsUntil => Recorder.RepeatsUntil;
+
+    /// <summary>The last count of the events that it has yet to get again; null before the first.</summary>
+    public PendingCount? Pending { get; set; }
+
     /// <summary>Whether its order differs from that of the records.</summary>
     public bool IsByCommand => run.Effect.InOrder && journals.Map.Count > 1;
 
@@ -88,3 +94,6 @@ internal sealed class RewindableRun(EffectRun run, PartitionFeed feed, IPartitio
         }
     }
 }
+
+/// <summary>How many events a rewound reaction has yet to get again, and what that was counted from.</summary>
+internal sealed record PendingCount((JournalOffset From, JournalOffset Until, int Ahead, int Skipped) Basis, long Events);

@@ -34,6 +34,7 @@ public sealed record DeadLetter
     /// <summary>When the last attempt to handle the event failed.</summary>
     public required DateTimeOffset FailedAt { get; init; }
 
-    /// <summary>The last attempt's error message, with the event's encrypted values masked; at most 1,000 characters.</summary>
+    /// <summary>The last attempt's error with its type and inner causes, and with the event's encrypted values masked; at most 1,000
+    /// characters.</summary>
     public required string Error { get; init; }
 }

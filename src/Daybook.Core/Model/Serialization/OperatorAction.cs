@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Daybook.Core.Model;
 
 /// <summary>What an operator has done to a book, as an event of the book itself. States and projections never see it:
@@ -29,6 +31,16 @@ internal sealed record OperatorAction(string User, string Action)
 
     /// <summary>The dead letter that was replayed or dropped, as <c>STREAM@VERSION</c>; null for none.</summary>
     public string? Letter { get; init; }
+
+    /// <summary>The stored name of the stream that was redacted or deleted; null for none.</summary>
+    [JsonPropertyName("stream")]
+    public string? Target { get; init; }
+
+    /// <summary>The versions that were redacted; null for any other action.</summary>
+    public IReadOnlyList<long>? Versions { get; init; }
+
+    /// <summary>Why events were redacted; null for any other action.</summary>
+    public string? Reason { get; init; }
 
     /// <summary>The time to which a reaction was rewound; null for none.</summary>
     public DateTimeOffset? Since { get; init; }

@@ -9,7 +9,8 @@ namespace Daybook.Core.Operations;
 /// <summary>A document of a read model.</summary>
 /// <param name="Document">Its JSON as indented text, because a browser would round long numbers; null if there is none.</param>
 /// <param name="Note">What an operator should know about the result; null for nothing.</param>
-internal sealed record DocumentReport(string? Document, string? Note)
+/// <param name="IsStale">Whether the note warns that the result may be outdated.</param>
+internal sealed record DocumentReport(string? Document, string? Note, bool IsStale = false)
 {
     private const int PartitionsAtOnce = 32;
     private const int MaxDepth = 1000;
@@ -23,6 +24,7 @@ internal sealed record DocumentReport(string? Document, string? Note)
         var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
         var projection = arguments.Required<string>("projection");
         var key = StoredKey(client.Models, arguments.NonEmpty("tenant"), arguments.Required<string>("key"));
+        var warning = Staleness.Of(projection, (await book.Watch.LookNowAsync(cancellationToken).ConfigureAwait(false)).Report);
         var found = await AskAsync(default).ConfigureAwait(false);
         if (found.IsPartial)
         {
@@ -32,7 +34,7 @@ internal sealed record DocumentReport(string? Document, string? Note)
             found = OnlyDocument(all, projection) ?? found;
         }
         return new DocumentReport(found.Json is { } json ? StoredText.Of(JsonElement.Parse(json, new() { MaxDepth = MaxDepth })) : null,
-            found.Note);
+            warning ?? found.Note, IsStale: warning is not null);
 
         Task<ShownDocument> AskAsync(PartitionId partition) =>
             AskOwnerAsync(client.Partitions, new ShowDocumentQuery(partition, projection, key), cancellationToken);

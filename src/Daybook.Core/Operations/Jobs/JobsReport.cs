@@ -21,8 +21,10 @@ internal sealed record JobsReport(IReadOnlyList<JobStatus> Jobs, IReadOnlyList<s
             : (await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions;
         var others = await Task.WhenAll(partitions.Where(each => local?.Node.Owns(each.Partition) != true)
             .DistinctBy(each => each.OwnedBy).Select(each => AskAsync(book, each, cancellationToken))).ConfigureAwait(false);
-        var jobs = others.SelectMany(other => other.Jobs).Concat(local is null ? [] : JobsQuery.StatusOf(local.Jobs))
+        var own = local is null ? [] : JobsQuery.StatusOf(local.Jobs, local.Engine.Consumers.Status);
+        var jobs = others.SelectMany(other => other.Jobs).Concat(own)
             .OrderByDescending(job => (job.IsStuck, job.IsStuck && job.IsCritical)).ThenByDescending(job => job.State >= JobState.Waiting)
+            .ThenByDescending(job => job.DeadLetters > 0)
             .ThenBy(job => job.Name, StringComparer.Ordinal).ThenBy(job => job.Instance, StringComparer.Ordinal)
             .ThenBy(job => job.Partition);
         return new([.. jobs], [.. others.SelectMany(other => other.Notes)]);

@@ -19,15 +19,18 @@ internal static class Overview
         return report with { OtherLetters = await book.OtherLetters.ReadAsync(cancellationToken).ConfigureAwait(false) };
     }
 
-    private static OverviewReport Of(BookLook look, CommandRate[] seconds, IReadOnlyDictionary<string, CommandRate> commands) => new(
-        look.At, RunningProcess.Here.Name,
-        [.. look.Troubles.Take(MostTroubles).Select(trouble => new Trouble(trouble.Key, $"{trouble.Value}"))], look.Troubles.Count,
-        ProcessesOf(look), TotalsOf(look), ProjectionsOf(look),
-        [.. look.Report.Projections.Where(status => IsHalted(look, status)).Take(MostTroubles).Select(HaltOf)],
-        Array.ConvertAll(seconds, second => new[] { second.Accepted, second.Refused, second.Failed, second.Median, second.P99 }),
-        [.. commands.Select(command => RateOf(command.Key, command.Value)).Where(command => command.Rate > 0)
-            .OrderByDescending(command => command.Rate)],
-        new DistributionReport(look.Placement.ToString(), look.Load.Total, look.Load.Busiest, look.Load.Length.TotalSeconds));
+    private static OverviewReport Of(BookLook look, CommandRate[] seconds, IReadOnlyDictionary<string, CommandRate> commands)
+    {
+        var halts = OverviewCards.HaltsOf(look);
+        var troubles = OverviewCards.TroublesOf(look);
+        return new(
+            look.At, RunningProcess.Here.Name, [.. troubles.Take(MostTroubles)], halts.Count + troubles.Count,
+            ProcessesOf(look), TotalsOf(look), ProjectionsOf(look), [.. halts.Take(MostTroubles)],
+            Array.ConvertAll(seconds, second => new[] { second.Accepted, second.Refused, second.Failed, second.Median, second.P99 }),
+            [.. commands.Select(command => RateOf(command.Key, command.Value)).Where(command => command.Rate > 0)
+                .OrderByDescending(command => command.Rate)],
+            new DistributionReport(look.Placement.ToString(), look.Load.Total, look.Load.Busiest, look.Load.Length.TotalSeconds));
+    }
 
     private static ProcessReport[] ProcessesOf(BookLook look) =>
     [
@@ -65,29 +68,12 @@ internal static class Overview
             first.OrderReason is null ? null : first.Order.ToString(), first.OrderReason);
     }
 
-    private static HaltReport HaltOf(ProjectionStatus status)
-    {
-        var at = status.ParkedAt ?? status.RetryingAt;
-        return new HaltReport(
-            status.Projection.Name, status.Projection.PlainName, status.Build, status.State.ToString(), status.Partition.Value,
-            at?.Position.Offset.Value, at?.Stream.Value, at?.Version.Value, at?.Type, status.Problem, status.FailedAttempts)
-        {
-            IsIncomplete = status.IsIncomplete,
-            IsOutOfOrder = status is { IsOutOfOrder: true, Error: null },
-        };
-    }
-
     private static CommandReport RateOf(string name, CommandRate rate) => new(
         name, (rate.Accepted + rate.Refused + rate.Failed) / (double)MeasuredSeconds, rate.Refused / (double)MeasuredSeconds,
         rate.Failed / (double)MeasuredSeconds,
         rate.Median, rate.P99);
 
     private static (ProjectionId Projection, int Build) BuildOf(ProjectionStatus status) => (status.Projection, status.Build);
-
-    private static bool IsHalted(BookLook look, ProjectionStatus status) =>
-        (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue || status.IsIncomplete
-            || status.IsOutOfOrder)
-        && look.Troubles.ContainsKey($"{status.Projection.Name} on partition {status.Partition}");
 
     private static int Urgency(ProjectionState state) => state switch
     {

@@ -6,8 +6,8 @@ namespace Daybook.Core.Operations;
 /// <summary>What the page shows first. It has about the same size for ten partitions and for ten thousand.</summary>
 /// <param name="Time">When it was seen.</param>
 /// <param name="Process">The process that answers.</param>
-/// <param name="Troubles">What makes no progress; the first of them.</param>
-/// <param name="TroubleCount">How many there are.</param>
+/// <param name="Troubles">What makes no progress, apart from what has halted; the first of them.</param>
+/// <param name="TroubleCount">How many troubles and halts there are.</param>
 /// <param name="Processes">The processes that own partitions.</param>
 /// <param name="Partitions">All partitions together.</param>
 /// <param name="Projections">The projections and reactions.</param>
@@ -33,7 +33,8 @@ internal sealed record DistributionReport(string Placement, RecentLoad? Load, in
 /// <summary>Something that makes no progress.</summary>
 /// <param name="What">What it is, such as <c>partition 3</c>.</param>
 /// <param name="Why">The reason, in a sentence without the subject.</param>
-internal sealed record Trouble(string What, string Why);
+/// <param name="OtherPartitions">How many more partitions have the same trouble.</param>
+internal sealed record Trouble(string What, string Why, int OtherPartitions = 0);
 
 /// <summary>A process that owns partitions.</summary>
 /// <param name="Name">Its name.</param>
@@ -90,6 +91,9 @@ internal sealed record HaltReport(
 
     /// <inheritdoc cref="Projections.ProjectionStatus.IsOutOfOrder"/>
     public bool IsOutOfOrder { get; init; }
+
+    /// <summary>On how many more partitions the same failure has halted it.</summary>
+    public int OtherPartitions { get; init; }
 }
 
 /// <summary>The commands of one type.</summary>

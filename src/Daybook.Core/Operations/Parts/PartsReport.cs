@@ -20,19 +20,27 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
     {
         if (book.Failures.Rows is [])
             return [];
+        var local = book.Local?.Features.Services.Find<RemovedWarnings>();
+        var own = local is null ? [] : await local.ReadAsync(token).ConfigureAwait(false);
+        var ofOwner = book is { Local: not null, Stored: null } ? [] : await MarksOfOwnerAsync(book, token).ConfigureAwait(false);
+        book.Failures.DropBefore([.. own, .. ofOwner]);
+        return book.Failures.Rows;
+    }
+
+    /// <summary>A client has no store, and the store of an earlier level has no mark. Every owner takes part in a removal.</summary>
+    private static async Task<string[]> MarksOfOwnerAsync(RunningBook book, CancellationToken token)
+    {
+        var partitions = (await book.Watch.LookAsync(token).ConfigureAwait(false)).Report.Partitions;
         try
         {
-            if (book.Local?.Features.Services.Find<RemovedWarnings>() is { } local)
-                book.Failures.DropBefore(await local.ReadAsync(token).ConfigureAwait(false));
-            else if ((await book.Watch.LookAsync(token).ConfigureAwait(false)).Report.Partitions
-                .FirstOrDefault(each => each.OwnedBy is not null) is { } served)
-                book.Failures.DropBefore(await book.QueryAsync(new RemovalMarksQuery(served.Partition), token).ConfigureAwait(false));
+            return partitions.FirstOrDefault(each => each.OwnedBy is not null) is { } served
+                ? await book.QueryAsync(new RemovalMarksQuery(served.Partition), token).ConfigureAwait(false)
+                : [];
         }
         catch (DaybookException e) when (RpcRequest.IsUnknownKind(e))
         {
-            // Daybook 0.6.0 leaves no marks.
+            return []; // Daybook 0.6.0 leaves no marks
         }
-        return book.Failures.Rows;
     }
 
     private static async Task<IReadOnlyList<SubscriptionRow>> SubscriptionsAsync(RunningBook book, CancellationToken token)
@@ -68,7 +76,7 @@ internal sealed record PluginRow(string Name, string Version, IReadOnlyList<stri
 /// <param name="Time">When it came last.</param>
 /// <param name="IsError">Whether it was an error; otherwise a warning.</param>
 /// <param name="Message">The message.</param>
-/// <param name="Error">That of its exception; null when it has none, or has it in itself.</param>
+/// <param name="Error">The type, message and causes of its exception; null when it has none, or has it in itself.</param>
 /// <param name="Count">How often it came in a row.</param>
 internal sealed record FailureRow(DateTimeOffset Time, bool IsError, string Message, string? Error, int Count);
 

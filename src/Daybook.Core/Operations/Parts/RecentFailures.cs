@@ -76,7 +76,8 @@ internal sealed class RecentFailures(TimeProvider time) : ILoggerProvider
             if (!IsEnabled(logLevel))
                 return;
             var message = formatter(state, exception);
-            var error = exception is null || message.Contains(exception.Message, StringComparison.Ordinal) ? null : exception.Message;
+            var error = exception is not null && ExceptionText.Describe(exception) is var text
+                && !message.Contains(text, StringComparison.Ordinal) ? text : null;
             failures.Add(new FailureRow(failures.Now, logLevel >= LogLevel.Error, message, error, 1));
         }
     }

@@ -27,19 +27,28 @@ internal sealed record RewindOrder(string Reaction, string? Since = null, string
     };
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the operator has confirmed another count.</exception>
-    public void RequireConfirmed(RewindPreview preview)
+    public void RequireConfirmed(long events)
     {
-        if (Events != preview.Events)
+        if (Events != events)
             throw Invalid(Events is null ? "Make a dry run first, and confirm its number of events. Nothing was changed."
-                : $"The rewind would now repeat {EventsOf(preview)}, not {Events}, so nothing was changed. Make another dry run.");
+                : $"The rewind would now repeat {EventsOf(events)}, not {Events}, so nothing was changed. Make another dry run.");
     }
 
-    public string Describe(RewindPreview preview) =>
-        $"'{preview.Reaction}' {(DryRun ? "would get" : "is rewound. When you resume it, it gets")} {EventsOf(preview)} again." +
+    /// <param name="preview">What this rewind adds.</param>
+    /// <param name="pending">How many events earlier rewinds have yet to repeat; null if that is not known.</param>
+    public string Describe(RewindPreview preview, long? pending) =>
+        $"'{preview.Reaction}' {(DryRun ? "would get" : "is rewound. When you resume it, it gets")} " +
+        $"{EventsOf(preview.Events + (pending ?? 0))} again." +
+        pending switch
+        {
+            null => " An earlier rewind may add to that, because a process of an earlier release cannot count its events.",
+            > 0 => $" That includes {EventsOf(pending.Value)} of an earlier rewind, which a later one does not undo.",
+            _ => "",
+        } +
         (preview.IsTruncated ? " Earlier events were truncated, and cannot be repeated." : "");
 
-    private static string EventsOf(RewindPreview preview) =>
-        preview.Events == 1 ? "1 event" : string.Create(CultureInfo.InvariantCulture, $"{preview.Events:N0} events");
+    private static string EventsOf(long events) =>
+        events == 1 ? "1 event" : string.Create(CultureInfo.InvariantCulture, $"{events:N0} events");
 
     private static DaybookException Invalid(string message) => new(ErrorCode.InvalidArgument, message);
 }

@@ -49,7 +49,7 @@ internal sealed class ActiveFailures(ProjectionId consumer, PartitionId partitio
     {
         if (ActiveFailure.EventOf(error) is { } recorded)
             MaskedErrors.Note(error, quoting => run.Context.Decoder.Redact(recorded, quoting));
-        var text = ExceptionText.Of(error);
+        var text = ExceptionText.Describe(error);
         ActiveFailure failure;
         lock (_lock)
         {

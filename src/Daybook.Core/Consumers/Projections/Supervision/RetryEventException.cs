@@ -11,7 +11,7 @@ namespace Daybook.Reactions;
 internal sealed class RetryEventException(ProjectionId reaction, RecordedEvent recorded, int failures, RetryPolicy policy, Exception inner)
     : DaybookException(ErrorCode.Unavailable,
         $"{reaction.Label} failed to handle event '{recorded.Type}' at {recorded.Position} of stream '{recorded.Stream}': " +
-        ExceptionText.Of(inner), inner)
+        ExceptionText.Describe(inner), inner)
 {
     public RecordedEvent Recorded { get; } = recorded;
 

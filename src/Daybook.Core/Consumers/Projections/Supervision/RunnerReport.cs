@@ -36,6 +36,8 @@ internal sealed class RunnerReport(BatchSource source, Job job)
     /// <inheritdoc cref="JobProgress.Heartbeat"/>
     public void Heartbeat() => job.Progress.Heartbeat();
 
+    private static string? KindOf(ActiveFailure failure) => failure.Recorded is null ? null : ExceptionText.ForeignTypeOf(failure.Error);
+
     /// <summary>A sink rejects a wrong table or script on every node.</summary>
     private bool IsInvalidProjection(Exception error) =>
         error is DaybookException { Code: ErrorCode.InvalidArgument } && source.Setup.Writer is not ISideEffect;
@@ -47,7 +49,7 @@ internal sealed class RunnerReport(BatchSource source, Job job)
         if (worst.State != ProjectionState.Retrying)
             job.Progress.Block(RunnerErrors.Halted(status, null).Message);
         else if (worst.Number > _lastFailure)
-            job.Progress.Fail(new DaybookException(status.Code ?? ErrorCode.Unavailable, status.Error!));
+            job.Progress.Fail(new DaybookException(status.Code ?? ErrorCode.Unavailable, status.Error!), KindOf(worst));
         else
             job.Progress.Block(status.Error!);
         _lastFailure = Math.Max(_lastFailure, worst.Number);

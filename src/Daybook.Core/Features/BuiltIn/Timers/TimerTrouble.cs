@@ -22,7 +22,7 @@ internal sealed class TimerTrouble(TimerContext context)
     public static string? Of(Exception error, int failures) => (error as DaybookException)?.Code switch
     {
         ErrorCode.Closed or ErrorCode.NotOwner when failures < 3 => null,
-        _ => ExceptionText.Of(error),
+        _ => ExceptionText.Describe(error),
     };
 
     /// <param name="trouble">Finds what is wrong now; null for nothing.</param>

@@ -39,7 +39,8 @@ internal sealed partial class HostedOperations
         var report = await deletions.SurveyAsync(plan, cancellationToken).ConfigureAwait(false);
         if (isDryRun)
             return report;
-        await RecordAsync(new OperatorAction(user, "delete-aggregates"), cancellationToken).ConfigureAwait(false);
+        var actions = plan.Streams.Select(stream => new OperatorAction(user, "delete-aggregates") { Target = stream });
+        await RecordAllAsync(actions, cancellationToken).ConfigureAwait(false);
         await deletions.PlaceAsync(plan, cancellationToken).ConfigureAwait(false);
         return report;
     }

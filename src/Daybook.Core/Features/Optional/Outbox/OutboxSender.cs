@@ -78,9 +78,9 @@ internal sealed class OutboxSender(BookClient client)
     {
         var personal = client.Models.Now.Codec.Personal;
         if (!SealedBody.Is(entry.Body) || personal.Keys is not { } keys)
-            return ExceptionText.Of(error);
+            return ExceptionText.Describe(error);
         await keys.LoadMissingAsync(SealedBody.Read(entry.Body, out _).Select(part => part.Subject), cancellationToken)
             .ConfigureAwait(false);
-        return JsonTexts.Redact(ExceptionText.Of(error), personal.TextsOf(new EventData(PersonalValues.Name, entry.Body)));
+        return JsonTexts.Redact(ExceptionText.Describe(error), personal.TextsOf(new EventData(PersonalValues.Name, entry.Body)));
     }
 }

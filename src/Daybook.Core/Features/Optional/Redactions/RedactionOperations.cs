@@ -37,7 +37,15 @@ internal sealed partial class HostedOperations
         request = tenant is null ? request : request with { Stream = TenantScope.Named(tenant).Qualify(request.Stream) };
         if (isDryRun)
             return await redactions.PreviewAsync(request, cancellationToken).ConfigureAwait(false);
-        return await redactions.StartAsync(request, () => RecordAsync(new(request.User!, "redact"), cancellationToken), cancellationToken)
+        return await redactions.StartAsync(request, () => RecordAsync(ActionOf(request), cancellationToken), cancellationToken)
             .ConfigureAwait(false);
     }
+
+    /// <summary>A tenant's deletion replaces each text that begins with one of its streams. The reason must go with it.</summary>
+    private static OperatorAction ActionOf(RedactionRequest request) => new(request.User!, "redact")
+    {
+        Target = request.Stream.Value,
+        Versions = request.Versions,
+        Reason = TenantScope.Of(request.Stream).IsNone ? request.Reason : $"{request.Stream}: {request.Reason}",
+    };
 }
