@@ -85,22 +85,6 @@ export const askToFinalize = (status, refresh) => ask({
   body: () => ({}),
 });
 
-const addressOf = ({ reaction, stream, version }) => ({ reaction, stream, version });
-
-export const askToReplay = (letter, refresh) => ask({
-  name: 'replay', button: 'Replay', title: `Replay this ${isCommand(letter) ? 'command' : 'event'} in ${letter.reaction}?`, refresh,
-  about: isCommand(letter) ? 'The command is decided again, against the current state. Unless it is accepted, the dead letter stays.' :
-    `${letter.reaction} receives the event again, with the same idempotency id. If it fails again, the dead letter stays.`,
-  body: () => addressOf(letter),
-});
-
-export const askToDrop = (letter, refresh) => ask({
-  name: 'drop', isDanger: true, button: 'Drop', title: `Drop this dead letter of ${letter.reaction}?`, refresh,
-  about: isCommand(letter) ? 'The command will never be sent. This letter is its only copy.' :
-    `${letter.reaction} will never handle the event. The event stays in its stream.`,
-  body: () => addressOf(letter),
-});
-
 export function askToMove(partition, processes, refresh) {
   const select = el('select', { 'aria-label': 'Process' }, processes.map(name => el('option', null, name)));
   ask({
@@ -109,6 +93,3 @@ export function askToMove(partition, processes, refresh) {
     body: () => ({ partition: Number(partition), process: select.value }),
   });
 }
-
-/** A letter of the outbox holds a command, and its stream is in no journal. */
-export const isCommand = letter => letter.stream.startsWith('daybook.outbox/');

@@ -39,7 +39,9 @@ export function documents(main, [projection = '', key = '']) {
       const found = await fetchJson(`api/document?${new URLSearchParams({ projection, key })}${tenantQuery}`);
       result.hidden = found.document === null;
       result.replaceChildren(verbatim(found.document ?? ''));
-      text(note, [result.hidden && `${projection} has no document with this key${ofTenant}.`, found.note].filter(Boolean).join(' '));
+      const missing = result.hidden && `${projection} has no document with this key${ofTenant}.`;
+      note.className = found.isStale ? 'bad' : 'soft';
+      text(note, (found.isStale ? [found.note, missing] : [missing, found.note]).filter(Boolean).join(' '));
     } catch (error) {
       note.className = 'bad';
       text(note, error.message);

@@ -2,6 +2,7 @@ import { askToAccept, askToAcceptOrder, askToRebuild, askToResume, possibleActio
 import { chart } from './chart.js';
 import { duration, each, el, fetchJson, number, plural, rate, row, tableOf, text } from './dom.js';
 import { runsTimers, withoutHealthyEngineRows } from './engine.js';
+import { stuckElsewhere } from './jobs.js';
 import { distributionOf } from './load.js';
 import { partitionList } from './partitions.js';
 import { parts } from './parts.js';
@@ -49,9 +50,16 @@ const processColumns = [
 
 const linkTo = halt => el('a.mono', { href: `#/streams/${encodeURIComponent(halt.stream)}/${halt.version}` }, `${halt.stream} · ${halt.version}`);
 
+const othersOf = item => item.otherPartitions ? ` and ${plural(item.otherPartitions, 'other')}` : '';
+
+/** A failure that is about no single event is retried wherever it has parked the projection. */
+const toRetry = halt => halt.otherPartitions && !halt.stream ? { ...halt, partition: null } : halt;
+
+const troubleRow = trouble => el('li', null, el('b', null, trouble.what), trouble.otherPartitions ? ` (like ${plural(trouble.otherPartitions, 'other')})` : '', ` ${trouble.why}`);
+
 function haltRow(halt, may, refresh) {
   return el('li', null,
-    el('b', null, `${halt.title} `), `is ${halt.isIncomplete ? 'incomplete' : halt.isOutOfOrder ? 'out of order' : stateOf(halt.state)} on partition ${halt.partition}`,
+    el('b', null, `${halt.title} `), `is ${halt.isIncomplete ? 'incomplete' : halt.isOutOfOrder ? 'out of order' : stateOf(halt.state)} on partition ${halt.partition}${othersOf(halt)}`,
     halt.stream ? el('p.event', null, 'at ', linkTo(halt), el('span.mono.soft', null, `  ${halt.type}`)) : null,
     halt.error ? el('p.why', { title: halt.error }, halt.error) : null,
     may('resume') && halt.isOutOfOrder ? el('div.acts', null,
@@ -59,7 +67,7 @@ function haltRow(halt, may, refresh) {
     may('resume') && halt.isIncomplete ? el('div.acts', null,
       el('button.danger', { type: 'button', click: () => askToAccept(halt, refresh) }, 'Accept')) : null,
     may('resume') && (halt.state === 'Parked' || halt.offset !== null) ? el('div.acts', null,
-      halt.state === 'Parked' ? el('button', { type: 'button', click: () => askToResume(halt, false, refresh) }, 'Retry') : null,
+      halt.state === 'Parked' ? el('button', { type: 'button', click: () => askToResume(toRetry(halt), false, refresh) }, 'Retry') : null,
       halt.offset === null ? null : el('button.danger', { type: 'button', click: () => askToResume(halt, true, refresh) }, 'Skip')) : null);
 }
 
@@ -70,7 +78,7 @@ const section = (title, note, ...content) => el('section', { 'aria-label': title
 
 export function overview(main) {
   let recorded = null, actions = null;
-  const may = action => actions.has(action), columns = projectionColumns(() => recorded, may, refresh), pauses = pauseList();
+  const may = action => actions.has(action), columns = projectionColumns(() => recorded, may, refresh), pauses = pauseList(), elsewhere = stuckElsewhere();
   const title = el('h1', { 'aria-live': 'polite' }, 'Loading…'), lead = el('p.lead'), halts = el('ul.troubles', { 'aria-label': 'What needs attention' });
   const perSecond = el('span.big', null, '–'), refused = el('span.also'), median = el('span.big', null, '–'), p99 = el('span.also');
   const commandsChart = chart('Commands per second in the last three minutes', rate, ['area', 'main', 'wrong']);
@@ -96,7 +104,7 @@ export function overview(main) {
     const seconds = await withEarlierSeconds(now.seconds), shown = withoutHealthyEngineRows(now.projections);
     actions = possible;
     recorded = now.partitions.recorded;
-    showTroubles(now, pauses(now.projections), title, lead, halts, item => (item.since ? pauseRow : haltRow)(item, may, refresh));
+    showTroubles(now, [...elsewhere(now), ...pauses(now.projections)], title, lead, halts, item => (item.since ? pauseRow : haltRow)(item, may, refresh));
     showCommands(seconds, perSecond, refused, median, p99, commandsChart, latencyChart);
     each(projections.body, shown, p => `${p.name}/${p.version}/${p.build}`, p => row(columns, p));
     projections.table.hidden = !(none.hidden = shown.length > 0);
@@ -137,16 +145,15 @@ function leadOf({ processes, partitions: all }) {
     + (all.stalled < 1 ? '' : ` A ledger has not responded for ${duration(1000 * all.stalled)}.`);
 }
 
-function showTroubles(now, paused, title, lead, halts, makeHalt) {
+function showTroubles(now, listed, title, lead, halts, makeHalt) {
   const lettered = now.projections.concat(now.otherLetters ?? []).filter(p => p.deadLetters > 0).map(({ name, deadLetters }) => ({ name, deadLetters }));
-  const count = now.troubleCount + lettered.length + paused.length, keyOf = item => item.what ? `${item.what}: ${item.why}` : JSON.stringify({ ...item, attempts: 0 });
-  const others = now.troubles.filter(trouble => !now.halted.some(halt => trouble.what === `${halt.projection} on partition ${halt.partition}`));
-  const items = [...now.halted, ...others, ...lettered, ...paused];
+  const count = now.troubleCount + lettered.length + listed.length, keyOf = item => item.what ? `${item.what} ${item.otherPartitions}: ${item.why}` : JSON.stringify({ ...item, attempts: 0 });
+  const items = [...now.halted, ...now.troubles, ...lettered, ...listed];
   text(title, count === 0 ? 'All is well' : `${plural(count, 'thing needs', 'things need')} attention`);
   title.className = count === 0 ? '' : 'bad';
   document.title = count === 0 ? 'Daybook' : `(${count}) Daybook`;
   text(lead, leadOf(now));
-  each(halts, items, keyOf, item => item.what ? el('li', null, el('b', null, item.what), ` ${item.why}`) : item.deadLetters ? lettersRow(item) : makeHalt(item));
+  each(halts, items, keyOf, item => item.what ? troubleRow(item) : item.deadLetters ? lettersRow(item) : makeHalt(item));
   halts.hidden = items.length === 0;
 }
 

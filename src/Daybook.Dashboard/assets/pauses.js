@@ -1,7 +1,10 @@
 import { ask, openDialog } from './actions.js';
-import { el, fetchJson, localZone, text, when } from './dom.js';
+import { el, fetchJson, localZone, plural, text, when } from './dom.js';
 
 const Prefix = 'reaction:', LooksPerListing = 5;
+
+/** Counts the rewinds of this page, so that the next listing begins at once. */
+let rewinds = 0;
 
 const titleOf = name => name.startsWith(Prefix) ? name.slice(Prefix.length) : name;
 
@@ -14,9 +17,9 @@ export function askToPause({ name, kind }, refresh) {
   });
 }
 
-const askToResume = (name, refresh) => ask({
+const askToResume = (name, repeats, refresh) => ask({
   name: 'resume-consumer', button: 'Resume', title: `Resume ${titleOf(name)}?`, refresh, body: () => ({ name }),
-  about: 'It continues where it stopped, or where it was rewound to.',
+  about: repeats ? `It was rewound, so it first gets ${plural(repeats, 'event')} again.` : 'It continues where it stopped, or where it was rewound to.',
 });
 
 /** The button that rewinds is enabled only after a dry run of the same start, and confirms that count. */
@@ -51,7 +54,10 @@ function askToRewind(reaction) {
       events = result.events;
       text(status, result.note);
       isDone = act.disabled = !dryRun;
-      if (isDone) text(cancel, 'Close');
+      if (isDone) {
+        rewinds++;
+        text(cancel, 'Close');
+      }
     } catch (error) {
       text(problem, error.message);
     }
@@ -61,25 +67,36 @@ function askToRewind(reaction) {
   openDialog('rewind', dialog);
 }
 
-export const pauseRow = ({ name, since, reason }, may, refresh) => el('li', null,
+export const pauseRow = ({ name, since, reason, repeats }, may, refresh) => el('li', null,
   el('b', null, `${titleOf(name)} `), `has been paused since ${when(since)}, and holds back retention`,
+  repeats ? el('p.event', null, `A rewind is pending: it gets ${plural(repeats, 'event')} again when it is resumed.`) : null,
   reason ? el('p.why', null, reason) : null,
   may('resume-consumer') ? el('div.acts', null,
-    el('button', { type: 'button', click: () => askToResume(name, refresh) }, 'Resume'),
+    el('button', { type: 'button', click: () => askToResume(name, repeats, refresh) }, 'Resume'),
     name.startsWith(Prefix) && may('rewind') ? el('button.danger', { type: 'button', click: () => askToRewind(name) }, 'Rewind…') : null) : null);
 
 /** The book's pauses, including those of consumers that no process runs. Nobody waits for a listing, because the store may be down. */
 export function pauseList() {
-  let all = [], looks = 0, listed = '', isListing = false;
+  let all = [], pending = [], looks = 0, listed = '', isListing = false, isCounting = false;
 
   /** Returns the last listing. The next one begins at once if other rows of the overview are paused now. */
   return rows => {
-    const paused = rows.filter(row => row.state === 'Paused').map(row => `${row.kind} ${row.name}`).join();
+    const paused = rows.filter(row => row.state === 'Paused').map(row => `${row.kind} ${row.name}`).concat(rewinds).join();
     if (!isListing && (looks++ % LooksPerListing === 0 || paused !== listed)) {
       isListing = true;
       listed = paused;
-      fetchJson('api/pauses').then(found => { all = found; }, () => {}).finally(() => { isListing = false; });
+      fetchJson('api/pauses').then(show, () => {}).finally(() => { isListing = false; });
     }
-    return all;
+    return all.map(pause => ({ ...pause, repeats: pending.find(rewind => rewind.name === pause.name)?.events }));
   };
+
+  /** The first count of a long rewind takes a while, and the pause is shown meanwhile. */
+  function show(found) {
+    all = found;
+    if (!all.some(pause => pause.name.startsWith(Prefix))) pending = [];
+    else if (!isCounting) {
+      isCounting = true;
+      fetchJson('api/rewinds').then(counted => { pending = counted; }, () => {}).finally(() => { isCounting = false; });
+    }
+  }
 }
