@@ -113,7 +113,7 @@ public sealed class DeadLetterTests
 
         await Expect(page.Locator("h1")).ToHaveTextAsync("1 thing needs attention");
         await page.GetByRole(AriaRole.Link, new() { Name = "2 dead letters" }).ClickAsync();
-        await Expect(page.Locator(".troubles .why").First).ToHaveTextAsync(Reason);
+        await Expect(page.Locator(".troubles .why").First).ToHaveTextAsync($"InvalidOperationException: {Reason}");
         await ActAsync(page, "Replay");
         await Expect(page.Locator(".troubles a")).ToHaveTextAsync(["stock/pen · 1"]);
         await ActAsync(page, "Drop");
@@ -124,7 +124,7 @@ public sealed class DeadLetterTests
 
     private static async Task ActAsync(IPage page, string action)
     {
-        await page.Locator(".troubles").GetByRole(AriaRole.Button, new() { Name = action }).First.ClickAsync();
+        await page.Locator(".troubles li").GetByRole(AriaRole.Button, new() { Name = action }).First.ClickAsync();
         await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = action }).ClickAsync();
     }
 

@@ -24,14 +24,15 @@ public sealed partial class PageTests
         await job.PausedAsync();
 
         var page = await browser.OpenAsync(shop.Address);
-        await Expect(page.Locator("main")).ToContainTextAsync("while copying ledger 7: Access <b>denied</b>.");
+        await Expect(page.Locator("main")).ToContainTextAsync("while copying ledger 7: IOException: Access <b>denied</b>.");
         await FollowAsync(page, "Jobs");
-        await Expect(page.Locator(".jobs tbody tr").First).ToHaveTextAsync("upload–failing, stuckcopying ledger 7–Access <b>denied</b>.");
+        await Expect(page.Locator(".jobs tbody tr").First)
+            .ToHaveTextAsync("upload–failing, stuckcopying ledger 7–IOException: Access <b>denied</b>.");
         await Expect(page.Locator(".jobs tr", new() { HasText = "levels" })).ToContainTextAsync(["2 partitionsidle"]);
         var (code, text) = await InProcessTool.ToolAsync("jobs", "--book", $"{shop.Address}");
         Assert.Equal(1, code);
         Assert.Matches(@"\nupload +- +failing, stuck for \d+ s +copying ledger 7 ", text);
-        Assert.Matches(@"ledger 7: Access <b>denied</b>\.\r?\nStuck: 1 of \d+ jobs\.", text);
+        Assert.Matches(@"ledger 7: IOException: Access <b>denied</b>\.\r?\nStuck: 1 of \d+ jobs\.", text);
         await page.SetViewportSizeAsync(380, 700);
         Assert.Empty(await page.EvaluateAsync<string[]>(SticksOut));
         Assert.Equal(HealthStatus.Degraded, await HealthOfAsync(shop, "daybook-progress"));

@@ -22,7 +22,7 @@ public sealed partial class PageTests
         var page = await browser.OpenAsync(new Uri(shop.Address, "#/dead-letters"), user: "bob");
         var dialog = page.GetByRole(AriaRole.Dialog);
 
-        await Expect(page.Locator(".troubles .why")).ToContainTextAsync(["The shop was closed.", "The shop was closed."]);
+        await Expect(page.Locator(".troubles .why")).ToHaveTextAsync("The shop was closed.");
         await Expect(page.Locator(".troubles a")).ToHaveCountAsync(0); // their streams are in no journal
         await ActAsync(possible, "Replay", "The command is decided again", "Replay");
         await Expect(page.Locator(".troubles li")).ToHaveCountAsync(1);

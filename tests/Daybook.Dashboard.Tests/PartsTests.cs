@@ -43,7 +43,8 @@ public sealed class PartsTests
 
         var failures = (await shop.GetAsync("api/parts")).GetProperty("failures").EnumerateArray().ToArray();
         var slow = Assert.Single(failures, failure => failure.GetProperty("message").GetString() == "It is slow");
-        Assert.Equal((2, "disk"), (slow.GetProperty("count").GetInt32(), slow.GetProperty("error").GetString()));
+        Assert.Equal((2, "InvalidOperationException: disk"),
+            (slow.GetProperty("count").GetInt32(), slow.GetProperty("error").GetString()));
         Assert.DoesNotContain(failures, failure => failure.GetProperty("message").GetString() is "It is fine" or "It is broken");
     }
 

@@ -34,6 +34,7 @@ export function ask({ name, route = name, title, about, button, isDanger, choice
       refresh();
       if (!note) return close();
       problem.replaceWith(el('p', { role: 'status' }, note));
+      addEventListener('daybook-removal', close, { once: true }); // the note may quote an error
       act.remove();
       text(cancel, 'Close');
     } catch (error) {

@@ -60,12 +60,13 @@ export function askForAll(action, letters, refresh) {
   openDialog(action, dialog);
 
   async function run() {
-    act.remove();
+    act.disabled = true; // it keeps its place, so that a double click does not hit Stop
     text(cancel, 'Stop');
     await inParallel(byStream(letters).reverse(), runStream);
     const untried = letters.length - sent;
     text(status, [`${verb.done} ${number(done)} of ${number(letters.length)}.`, noted && verb.noted(noted), untried && `${number(untried)} ${untried === 1 ? 'was' : 'were'} not tried.`].filter(Boolean).join(' '));
     text(problem, failure ? `It stopped at an error: ${failure}` : '');
+    act.remove();
     text(cancel, 'Close');
     await refresh();
   }

@@ -52,10 +52,10 @@ const letterItem = (letter, showsError, mayAct, reload) => el('li', null,
   el('p.event', null,
     isCommand(letter) ? el('span.mono', null, nameOf(letter)) : el('a.mono', { href: `#/streams/${encodeURIComponent(letter.stream)}/${letter.version}` }, nameOf(letter)),
     el('span.mono.soft', null, `  ${letter.type}`),
-    el('small.soft', null, ` ${plural(letter.attempts, 'attempt')}, `, el('time', { datetime: letter.failedAt }, when(letter.failedAt)))),
+    el('small.soft', null, ` – ${plural(letter.attempts, 'attempt')}, `, el('time', { datetime: letter.failedAt }, when(letter.failedAt)))),
   mayAct ? el('div', null,
     el('button.quiet', { type: 'button', 'aria-label': `Replay ${nameOf(letter)}`, click: () => askToReplay(letter, reload) }, 'Replay'),
-    el('button.quiet', { type: 'button', 'aria-label': `Drop ${nameOf(letter)}`, click: () => askToDrop(letter, reload) }, 'Drop')) : null,
+    el('button.quiet.danger', { type: 'button', 'aria-label': `Drop ${nameOf(letter)}`, click: () => askToDrop(letter, reload) }, 'Drop')) : null,
   showsError ? el('p.why', null, letter.error) : null);
 
 function causeCard(mayAct, reload) {

@@ -27,7 +27,9 @@ public sealed class DeleteActionTests(SharedBrowser shared) : IClassFixture<Shar
         Assert.True(code == 0, output);
         Assert.Empty(new LeakSearch("5500005555555559").InFolder(shop.Folder).Places);
         Assert.NotNull((await shop.Book.ReadAsync<Payer>("ann")).State);
-        Assert.Contains("\"delete-aggregates\"", Assert.Single(await shop.ActionsAsync()), StringComparison.Ordinal);
+        Assert.Collection(await shop.ActionsAsync(),
+            action => Assert.Matches("(?s)delete-aggregates.*payer/@tenant:north/ann", action),
+            action => Assert.Matches("(?s)delete-aggregates.*merchant/@tenant:north/inn", action));
     }
 
     [Fact]

@@ -114,7 +114,8 @@ internal sealed class JobFaults(JobFault fault)
             if (ended.Task.IsCompleted || !job.IsBusy)
                 (_broken[job], job.Progress.StuckAfter) = (false, job.Options.StuckAfter);
         }
-        foreach (var job in _broken.Keys.Where(job => _ended[job.Options.Name].Task.IsCompleted && job.Status().Reason == Message))
+        foreach (var job in _broken.Keys.Where(job => _ended[job.Options.Name].Task.IsCompleted
+            && job.Status().Reason == $"{nameof(IOException)}: {Message}"))
             job.RunNow(); // some would back off for minutes
         return !_broken.Values.Any(isBroken => isBroken);
     }

@@ -72,8 +72,8 @@ public sealed class PauseActionTests(SharedBrowser shared) : IClassFixture<Share
 
         await ExpectAsync(shop, 0, "it gets 1 event again", $"reactions rewind mail --position {last} --yes");
 
-        using var stale = await shop.ActAsync("rewind", $$"""{"reaction":"mail","since":"{{Always}}","events":4}""");
-        Assert.Contains("would now repeat 3 events, not 4", await stale.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        using var stale = await shop.ActAsync("rewind", $$"""{"reaction":"mail","since":"{{Always}}","events":3}""");
+        Assert.Contains("would now repeat 4 events, not 3", await stale.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         await ExpectAsync(shop, 0, "", "reactions resume reaction:mail");
         await shop.Book.WaitUntilSettledAsync();
         Assert.Equal(5, _mailbox.Count);
