@@ -10,7 +10,7 @@ namespace Daybook.Dashboard.Tests.Troubles;
 
 public sealed partial class TroubleTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Four_clicks_replay_150_dead_letters_of_one_cause_and_one_tenant()
     {
         var browser = await shared.BlankAsync();

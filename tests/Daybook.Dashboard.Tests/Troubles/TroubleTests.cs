@@ -11,6 +11,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Daybook.Dashboard.Tests.Troubles;
 
 /// <summary>What the pages say about failures, and what they no longer say after a removal.</summary>
+[Integration]
 public sealed partial class TroubleTests(SharedBrowser shared) : IClassFixture<SharedBrowser>
 {
     private const string Address = "Larkspur-Lane-4711", Name = "Annabel Quill";

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Daybook.Orleans.Tests.Operating;
 
 /// <summary>An operator works through the dashboard of one process, and the others agree.</summary>
+[Integration]
 public sealed class ClusterDashboardTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private const int Notes = 24;
