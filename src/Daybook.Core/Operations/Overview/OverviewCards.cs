@@ -12,11 +12,12 @@ internal static partial class OverviewCards
     [GeneratedRegex(@"\d+")]
     private static partial Regex Figure { get; }
 
-    /// <summary>An ordered build reports its one failure on every partition, and so does any consumer whose sink is down.</summary>
+    /// <summary>An ordered build reports its one failure on every partition, and so does any consumer whose sink is down. After a
+    /// rebuild, two builds meet the same event.</summary>
     public static List<HaltReport> HaltsOf(BookLook look) =>
     [
-        .. Halted(look).GroupBy(status => (status.Projection, status.Build, status.State, status.IsIncomplete ? null : status.Problem))
-            .SelectMany(same => HaltsOf(same.ToList())),
+        .. Halted(look).GroupBy(status => (status.Projection, status.State, status.IsIncomplete ? null : status.Problem))
+            .SelectMany(same => HaltsOf([.. same.OrderByDescending(status => status.IsCurrent).DistinctBy(status => status.Partition)])),
     ];
 
     /// <summary>All other troubles. Those that differ only in their partition and their figures are one.</summary>
