@@ -182,7 +182,7 @@ public sealed partial class TroubleTests(SharedBrowser shared) : IClassFixture<S
     }
 
     [Fact]
-    public async Task Actions_name_their_streams_and_a_redactions_reason_until_the_tenant_is_deleted()
+    public async Task Actions_name_their_streams_and_a_redactions_reason_until_its_data_is_deleted()
     {
         await using var shop = await StartWithCourierAsync();
         await shop.Book.ForTenant("north").SendAsync(new Post("p2", Address, Name), new CommandId(Guid.NewGuid()));
@@ -191,13 +191,13 @@ public sealed partial class TroubleTests(SharedBrowser shared) : IClassFixture<S
         await RemoveAsync("redact", """{"stream":"parcel/p1","versions":[1],"fields":[{"path":"address"}],"reason":"Ticket 7"}""");
         await RemoveAsync("redact",
             """{"stream":"parcel/p2","tenant":"north","versions":[1],"fields":[{"path":"address"}],"reason":"Ticket 8"}""");
-        await RemoveAsync("delete-aggregates", """{"streams":["parcel/p2"],"tenant":"north"}""");
 
         const string North = "parcel/@tenant:north/p2";
-        Assert.Equal([$"delete-aggregates {North} ", $"redact {North} {North}: Ticket 8", "redact parcel/p1 Ticket 7"], await LinesAsync());
+        Assert.Equal([$"redact {North} {North}: Ticket 8", "redact parcel/p1 Ticket 7"], await LinesAsync());
         Assert.DoesNotContain(Address, string.Concat(await shop.ActionsAsync()), StringComparison.Ordinal);
+        await RemoveAsync("delete-aggregates", """{"streams":["parcel/p1"]}""");
         await shop.Book.Admin.DeleteTenantAsync("north");
-        Assert.Equal(["delete-aggregates (deleted) ", "redact (deleted) (deleted)", "redact parcel/p1 Ticket 7"], await LinesAsync());
+        Assert.Equal(["delete-aggregates parcel/p1 ", "redact (deleted) (deleted)", "redact parcel/p1 "], await LinesAsync());
 
         async Task RemoveAsync(string action, string body)
         {

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Json.Nodes;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -47,8 +49,16 @@ internal sealed class DeletedContent
             _codec.Encode(new TimersEnded([e.Timer])),
         EngineEvents.Ended when Read(stored) is TimersEnded { Timers: [var timer], Failed: { } failed } ended
             && (IsOwn(timer, failed) || IsFor(failed)) => _codec.Encode(ended with { Failed = null }),
+        OperatorAction.Type when stream == OperatorAction.Stream => WithoutReason(stored),
         _ => null,
     };
+
+    /// <summary>The reason of a redaction goes with its aggregate, as it does in the notice.</summary>
+    private EventData? WithoutReason(EventData stored) =>
+        JsonNode.Parse(stored.Data.Span) is JsonObject action && (string?)action["stream"] is { } target && Has(target)
+        && action.Remove("reason")
+            ? stored with { Data = Encoding.UTF8.GetBytes(action.ToJsonString()) }
+            : null;
 
     /// <returns>Null for a damaged event, which must not hold the deletion up.</returns>
     private object? Read(EventData stored)
