@@ -1,4 +1,5 @@
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 using Daybook.Servers.Packages;
 using Daybook.Servers.Postgres;
 using Xunit.Abstractions;
@@ -14,7 +15,9 @@ public sealed class DeployedTemplateTests(ITestOutputHelper output)
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
         using var solution = await TemplateSolution.NewAsync(ApplicationTemplateTests.Packages, "daybook", "Acme.Stock");
-        await using var deployment = new Deployment(await BuildAsync(solution), server.ConnectionString);
+        var image = await BuildAsync(solution);
+        await RefusesStrangersAsync(image, server.ConnectionString);
+        await using var deployment = new Deployment(image, server.ConnectionString);
         try
         {
             await ReplaceAndKillAsync(deployment);
@@ -37,6 +40,19 @@ public sealed class DeployedTemplateTests(ITestOutputHelper output)
         Assert.NotEqual(0, await process.WaitForExitAsync());
         Assert.Contains($"{image.ConnectionVariable}: Host=", await File.ReadAllTextAsync(solution["Acme.Stock/compose.yaml"]),
             StringComparison.Ordinal);
+    }
+
+    private static async Task RefusesStrangersAsync(PublishedImage image, string connectionString)
+    {
+        await using var pod = new Pod(image, connectionString);
+        await pod.PassesAsync("readiness", image.StartupLimit);
+
+        Assert.Equal(401, (await pod.Client.PostAsync("/daybook/commands/Add", """{"item":"nail","count":2}""", "first")).Status);
+        Assert.Equal(401, (await pod.Client.GetAsync("/daybook/aggregates/item/nail")).Status);
+        Assert.False(await SiloCaller.GreetsStrangersAsync(pod.SiloPort));
+
+        pod.Process.Terminate();
+        Assert.Equal(0, await pod.Process.WaitForExitAsync().WaitAsync(Wait.Limit));
     }
 
     private static async Task ReplaceAndKillAsync(Deployment deployment)

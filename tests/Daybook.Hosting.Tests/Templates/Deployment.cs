@@ -26,7 +26,7 @@ internal sealed class Deployment(PublishedImage image, string connectionString, 
     /// <summary>Starts a replica that gets no requests yet.</summary>
     public Pod Start(PublishedImage? other = null, params string[] more)
     {
-        var pod = new Pod(other ?? image, connectionString, [.. settings, .. more]);
+        var pod = new Pod(other ?? image, connectionString, ["Daybook__AllowAnonymous=true", .. settings, .. more]);
         lock (_lock)
             _inFlight[pod] = 0;
         return pod;

@@ -12,16 +12,20 @@ internal sealed class Pod : IAsyncDisposable
     public Pod(PublishedImage image, string connectionString, params string[] settings)
     {
         var address = new Uri($"http://127.0.0.1:{_ports.Take()}");
-        (_image, Client) = (image, new ApiClient(address));
+        _image = image;
+        Client = new ApiClient(address);
+        SiloPort = _ports.Take();
         Process = image.Run(
         [
             $"ASPNETCORE_URLS={address}", $"{image.ConnectionVariable}={connectionString}", $"{image.AddressVariable}=127.0.0.1",
-            $"{image.PortVariable}={_ports.Take()}", "Logging__LogLevel__Default=Warning", "Daybook__AllowAnonymous=true",
-            .. settings,
+            $"{image.PortVariable}={SiloPort}", "Logging__LogLevel__Default=Warning", .. settings,
         ]);
     }
 
     public ApiClient Client { get; }
+
+    /// <summary>Where the other replicas reach it.</summary>
+    public int SiloPort { get; }
 
     public ServerProcess Process { get; }
 

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 using Daybook.Servers.Packages;
 using Daybook.Servers.Processes;
 using Microsoft.AspNetCore.Builder;
@@ -51,6 +53,7 @@ public sealed class SiloTemplateTests
         await ExpectOwnersAsync(shell, 2);
         await ExpectServingAsync(shell);
         await Wait.UntilAsync(() => _signals.Count == 3, "Daybook's metrics, traces and logs reached the collector");
+        await RefusesStrangersInProductionAsync(shell, [silos[0], silos[2]]);
         var children = ReadmeShell.Below(servers.Id).ToList();
         servers.Terminate();
         await Wait.UntilAsync(() => children.All(ProcessTree.HasEnded) && !Directory.Exists(data), "the servers and their data were gone");
@@ -67,6 +70,27 @@ public sealed class SiloTemplateTests
         }
         await ExpectOwnersAsync(shell, 3);
         return silos;
+    }
+
+    /// <summary>Replaces the silos of the launch profiles by one that has only the settings of the README's table.</summary>
+    private static async Task RefusesStrangersInProductionAsync(ReadmeShell shell, ServerProcess[] running)
+    {
+        var port = int.Parse(shell.WithFreePorts("21111"), CultureInfo.InvariantCulture);
+        Assert.True(await SiloCaller.GreetsStrangersAsync(port), "Development on loopback needs no certificate.");
+        foreach (var silo in running)
+            await ProcessTree.KillAsync([.. ReadmeShell.Below(silo.Id)]);
+        string[] settings =
+        [
+            "ASPNETCORE_URLS=http://localhost:5001", "ZooKeeper=127.0.0.1:12181", "Silo__AdvertisedIPAddress=127.0.0.1",
+            "Silo__SiloPort=21111", "ConnectionStrings__ReadModels=Host=127.0.0.1;Port=15432;Username=postgres",
+        ];
+
+        var started = shell.Start($"dotnet run --no-build --project {Name} --no-launch-profile", [.. settings.Select(shell.WithFreePorts)]);
+        await started.ReadLineAsync("      Application started").WaitAsync(s_start);
+
+        foreach (var line in shell.Blocks[3])
+            Assert.Equal("401", await shell.RunAsync($"{line} --output /dev/null --write-out %{{http_code}}"));
+        Assert.False(await SiloCaller.GreetsStrangersAsync(port));
     }
 
     private static Task ExpectOwnersAsync(ReadmeShell shell, int silos) => Wait.UntilAsync(async () =>
