@@ -26,7 +26,8 @@ internal static class CurrencyTypos
                 var price = entry.Converted.FirstOrDefault(sum => sum.Currency.Code == meant).Amount;
                 var isOneForOne = price != 0 && entry.Converted.Contains(new Money(-price, row.Money.Currency));
                 var isSpent = IncomeAndExpenses.Contains(row.Account.Value.Split(':')[0], StringComparer.OrdinalIgnoreCase);
-                if (isOneForOne ? isSlip || isSpent : isSlip && (isSpent || (price == 0 && IsSwap(use.Key, meant))))
+                var isFromNowhere = isOnce && !use.Any(x => x.Row.Account.Value.StartsWith("equity", StringComparison.OrdinalIgnoreCase));
+                if (isOneForOne ? isSlip || isSpent : isSlip && (isSpent || (price == 0 && (isFromNowhere || IsSwap(use.Key, meant)))))
                     throw new JournalFormatException(row.Place, null,
                         $"the new currency '{use.Key}' in the transaction '{row.Description}' from row {entry.Place.Row} looks like a " +
                         $"mistake for '{meant}'. Correct it, or if it is right, first open one of the file's accounts with '{use.Key}'");

@@ -62,12 +62,16 @@ internal sealed class ImportHistory
         var dates = file.Entries.Select(entry => entry.Post.Date).Order().ToList();
         var backdated = added.Select(entry => entry.Post)
             .Where(post => post.Date >= earlier[0].Post.Date && post.Date <= earlier[^1].Post.Date).ToList();
-        var areMoved = lacking.TrueForAll(old =>
-            backdated.Exists(post => post.Description == old.Post.Description && post.Postings.SequenceEqual(old.Post.Postings)));
+        var areMoved = lacking.TrueForAll(old => backdated.Exists(post => Resemble(old.Post, post)));
+        var common = file.Entries.Select(entry => entry.Post.Accounts).Aggregate((some, more) => [.. some.Intersect(more)]).ToHashSet();
         return lacking.Find(old => areMoved || (old.Post.Date >= dates[0] && old.Post.Date <= dates[^1]
-            && (IsRecorded(old.Journal) || added.Exists(entry => Resemble(old.Post, entry.Post))))).Post;
+            && (added.Exists(entry => Resemble(old.Post, entry.Post)) || (IsRecorded(old.Journal) && !MayBeLeftOut(old.Post))))).Post;
 
         bool IsRecorded(string? journal) => journal is not null && journals.Contains(journal);
+
+        // A continuation can begin in the middle of a day, and the export of one account lacks the entries of the others.
+        bool MayBeLeftOut(Post old) => added.Count > 0
+            && ((old.Date == dates[0] && earlier[0].Post.Date < old.Date) || (common.Count > 0 && !common.Overlaps(old.Accounts)));
     }
 
     /// <summary>Whether two entries agree in two of date, description and accounts.</summary>

@@ -31,6 +31,10 @@ public sealed class ConversionTests : ImportingTests
         await RefusalAsync(AfterSalary(postings)), StringComparison.Ordinal);
 
     [Fact]
+    public async Task Transfer_of_a_similar_currency_that_comes_from_nowhere_is_refused() => Assert.Contains(
+        "the new currency 'USF'", await RefusalAsync(AfterSalary("Assets:Bank -9 USF|Assets:Cash 9 USF")), StringComparison.Ordinal);
+
+    [Fact]
     public async Task Currency_that_is_mistyped_on_both_sides_is_compared_with_those_in_the_book()
     {
         await ImportAsync(Journal.BeancountText("s Assets:Bank 500 USD", "s Income:Pay -500 USD"));
@@ -45,6 +49,7 @@ public sealed class ConversionTests : ImportingTests
     [InlineData("Assets:Bank -60 USD|Assets:Cash 60 EUR")]
     [InlineData("Assets:Bank -201 USD|Assets:Broker 2 GLD|Expenses:Fees 1 USD")]
     [InlineData("Assets:Bank -140 USD|Assets:Bank 2 USO")]
+    [InlineData("Equity:Opening -2 USO|Assets:Broker 2 USO")]
     [InlineData("Assets:Bank -100 USD|Assets:Broker 100 VMMXX")]
     [InlineData("Assets:Bank -100 USD|Assets:Wallet 100 USDC")]
     [InlineData("Income:Dividends -3.21 USD|Assets:Broker 3.21 VMMXX")]

@@ -13,6 +13,7 @@ public sealed class CorrectionTests : ImportingTests
         { "02 Rent Home 700|05 Lunch Travel 12|09 Fee Fees 3|11 Bus Travel 2", "Lunch" },
         { "02 Rent Home 700|06 Lunch Food 12|09 Fee Fees 3", "Lunch" },
         { "02 Rent Home 700|05 Lunch Food 12|08 Fee Fees 3", "Fee" },
+        { "02 Rent Home 700|05 Lunch Food 12|08 Fee Fees 13", "Fee" },
         { "03 Rent Home 700|05 Lunch Food 12|09 Fee Fees 3", "Rent" },
     };
 
@@ -71,6 +72,23 @@ public sealed class CorrectionTests : ImportingTests
 
         Assert.Equal(added, await ImportAsync(Text(entries)));
         Assert.Equal(0, await ImportAsync(Text(First), Text(entries)));
+    }
+
+    [Fact]
+    public async Task Continuation_may_begin_in_the_middle_of_a_day()
+    {
+        await ImportAsync(Text(First + "|09 Bus Travel 2"));
+
+        Assert.Equal(1, await ImportAsync(Text("09 Bus Travel 2|12 Gift Gifts 20")));
+    }
+
+    [Fact]
+    public async Task Exports_of_two_accounts_may_share_a_transfer()
+    {
+        await ImportAsync(Text("02 Rent Home 700|05 Lunch Food 12|09 Repayment Card 50"));
+        var card = Text("03 Book Books 8|09 Repayment Card 50").Replace("Book,Bank", "Book,Card", StringComparison.Ordinal);
+
+        Assert.Equal(1, await ImportAsync(card));
     }
 
     [Fact]
