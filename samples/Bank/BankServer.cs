@@ -34,7 +34,7 @@ internal static class BankServer
     {
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.AddBank(arguments);
-        builder.Services.AddSingleton(plan).AddHostedService<StartupImport>();
+        builder.Services.AddSingleton(plan).AddSingleton<StartupImport>().AddHostedService(all => all.GetRequiredService<StartupImport>());
         builder.AddBankApi();
         replace?.Invoke(builder.Services);
         var app = builder.Build();

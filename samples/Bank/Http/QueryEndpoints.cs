@@ -1,4 +1,5 @@
 using Bank.Entries;
+using Bank.Import;
 using Bank.ReadModels;
 
 namespace Bank.Http;
@@ -43,13 +44,14 @@ internal static class QueryEndpoints
     }
 
     private static async Task<Stats> StatsAsync(
-        IReadModel<Total> totals, ReadModelClock clock, Throughput throughput, CancellationToken cancellationToken)
+        IReadModel<Total> totals, ReadModelClock clock, Throughput throughput, HttpContext context, CancellationToken cancellationToken)
     {
+        var isLoading = context.RequestServices.GetService<StartupImport>()?.IsPending == true;
         // The page shows the lag next to these figures, so they need not be current.
         var all = await totals.AllowStale().QueryAsync(cancellationToken: cancellationToken).Select(row => row.Value)
             .ToListAsync(cancellationToken);
         return new Stats(
             all.Sum(total => total.Accounts), all.Sum(total => total.Movements),
-            throughput.Total, throughput.PerSecond(), clock.Lag) { Applied = clock.Applied };
+            throughput.Total, throughput.PerSecond(), clock.Lag) { Applied = clock.Applied, IsLoading = isLoading };
     }
 }

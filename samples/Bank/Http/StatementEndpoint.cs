@@ -25,8 +25,9 @@ public sealed record Statement(AccountId Account, DateOnly From, DateOnly Date, 
 /// <param name="Amounts">What it added to the balances.</param>
 /// <param name="CommandId">The command that caused it.</param>
 /// <param name="Position">Where it is in the book.</param>
-public sealed record StatementLine(
-    long Version, DateOnly Date, DateTimeOffset Time, string Description, IReadOnlyList<Money> Amounts, Guid CommandId, string Position);
+/// <param name="Entry">The journal entry that it belongs to; null for a payment.</param>
+public sealed record StatementLine(long Version, DateOnly Date, DateTimeOffset Time, string Description, IReadOnlyList<Money> Amounts,
+    Guid CommandId, string Position, Guid? Entry);
 
 /// <summary>Makes a statement from the account's whole stream, because an entry can be posted long before or after its date.</summary>
 internal static class StatementEndpoint
@@ -91,7 +92,7 @@ internal static class StatementEndpoint
         var time = recorded.Metadata.Time;
         var date = body is Posted posted ? posted.Date : DayOf(time, zone);
         return new StatementLine(recorded.Version.Value, date, time, description, [.. Movements.Of(body).Select(MinorUnits.Scaled)],
-            recorded.Metadata.CommandId.Value, recorded.Position.ToString());
+            recorded.Metadata.CommandId.Value, recorded.Position.ToString(), (body as Posted)?.Entry.Value);
     }
 
     private static void Add(SortedDictionary<Currency, decimal> balances, IEnumerable<Money> amounts)

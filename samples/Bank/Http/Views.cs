@@ -33,4 +33,7 @@ public sealed record Stats(long Accounts, long Movements, long Commands, IReadOn
 {
     /// <summary>Journal records applied, summed over all projections. It changes whenever a read model may have changed.</summary>
     public long Applied { get; init; }
+
+    /// <summary>Whether the import at the start has yet to end, so that accounts may be missing.</summary>
+    public bool IsLoading { get; init; }
 }

@@ -26,6 +26,9 @@ internal sealed class StartupImport(
     private readonly CancellationTokenSource _stopping = new();
     private Task _later = Task.CompletedTask;
 
+    /// <summary>Whether the bank serves although the import has not ended.</summary>
+    public bool IsPending => !_later.IsCompleted;
+
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         try

@@ -9,7 +9,8 @@ namespace Bank.Input;
 internal static class TextRules
 {
     /// <summary>Checks the form that every account name has.</summary>
-    public static string? OfAccount(string? name) => OfName(name, "an account name", 150);
+    public static string? OfAccount(string? name) => OfName(name, "an account name", 150)
+        ?? (name!.StartsWith("@tenant:", StringComparison.Ordinal) ? "an account name must not begin with '@tenant:'" : null);
 
     /// <summary>Checks the form that every currency has.</summary>
     public static string? OfCurrency(string? code) => OfName(code, "a currency", 32);

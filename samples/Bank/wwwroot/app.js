@@ -3,7 +3,7 @@ import { accountName, showBalances, showTrialBalance } from "./balances.js";
 import { $, calendar, dayOf, element, figure, inside, link } from "./format.js";
 import { changes } from "./payments.js";
 import "./forms.js";
-import "./sent.js";
+import { dropForeign } from "./sent.js";
 import "./statement.js";
 
 const timeout = 5_000;
@@ -24,7 +24,7 @@ function showStats(stats) {
   const number = value => value.toLocaleString("en-US");
   $("accounts").value = number(stats.accounts);
   $("movements").value = number(stats.movements);
-  $("lag").value = stats.lag === 0 ? "up to date" : `${number(stats.lag)} behind`;
+  $("lag").value = stats.isLoading ? "loading the journal" : stats.lag === 0 ? "up to date" : `${number(stats.lag)} behind`;
   $("rate").value = number(stats.perSecond.at(-1));
   $("total").textContent = `${number(stats.commands)} since the start`;
   const top = Math.max(1, ...stats.perSecond);
@@ -77,6 +77,7 @@ async function refresh() {
 // Without an answer, the last figures stay on the page, marked as old; nothing may be shown as up to date.
 function showConnection(state) {
   const isLive = state === "live";
+  if (isLive && $("live").textContent !== state) dropForeign();
   document.body.classList.toggle("stale", !isLive);
   $("live").className = isLive ? "live on" : "live off";
   if ($("live").textContent !== state) $("live").textContent = state;

@@ -41,7 +41,7 @@ function currenciesOf(text, held) {
 
 const advice = {
   "not-found": "Choose an account from the list, or open it first.",
-  "unknown-currency": "Type a currency that it holds.",
+  "unknown-currency": "Choose another currency, or another account.",
   "insufficient-funds": "Type a smaller amount.",
   "amount-overflow": "Type a smaller amount.",
   "already-open": "Type another name.",

@@ -49,6 +49,14 @@ function show() {
   $("inside").href = last ? eventsOf(last) : inside();
 }
 
+/** A bank that has started over with a new folder does not have the payments of the earlier one. */
+export async function dropForeign() {
+  for (const payment of payments().filter(each => each.state === "accepted")) {
+    const response = await fetch(`/commands/${payment.id}`, { cache: "no-store" }).catch(() => null);
+    if (response?.status === 404) forget(payment);
+  }
+}
+
 $("sent-clear").addEventListener("click", () => payments().filter(isFinished).forEach(forget));
 changes.addEventListener("change", show);
 setTimeout(show); // not now: if storage is blocked, the rest of the page must still load

@@ -12,7 +12,7 @@ const line = (title, date, amounts, events = "") => element("li", "",
   element("div", "title", element("b", "", title), events, element("time", "", date)),
   ...amounts.map(amount => element("div", "posting", figure(amount))));
 const lineOf = each => line(each.description || "Entry", each.date, each.amounts,
-  link("Events", inside("commands", each.commandId, each.position)));
+  link("Events", each.entry ? inside("streams", `entry/${each.entry}`) : inside("commands", each.commandId, each.position)));
 const balancesOf = page => JSON.stringify([page.opening, page.closing]);
 
 /** Shows the first page, or the one after `previous`. */
@@ -53,6 +53,7 @@ async function show(account, date, previous) {
   if (!page.after) list.append(line("Closing balance", page.date, page.closing));
   more.hidden = !page.after;
   more.onclick = () => show(account, date, page);
+  sessionStorage.setItem("statement", JSON.stringify({ account, date }));
 }
 
 function showTimeZone() {
@@ -67,3 +68,12 @@ form.addEventListener("submit", event => {
 });
 form.elements.date.value = dayOf(Date.now());
 showTimeZone();
+
+// After a visit to the dashboard, the last statement is shown again. Not now: if storage is blocked, the page must still load.
+setTimeout(() => {
+  const last = JSON.parse(sessionStorage.getItem("statement"));
+  if (!last) return;
+  form.elements.account.value = last.account;
+  form.elements.date.value = last.date;
+  show(last.account, last.date);
+});

@@ -126,6 +126,7 @@ public sealed class CommandTests : IAsyncLifetime
     [Theory]
     [InlineData("/transfers", """{"from":"alice","to":"nobody","currency":"EUR","amount":"5"}""", "$.to", "no account 'nobody'")]
     [InlineData("/transfers", """{"from":"a/b c'","to":"bob","currency":"EUR","amount":"5"}""", "$.from", "no account 'a/b c''")]
+    [InlineData("/transfers", """{"from":"alice","to":"@tenant:x/y","currency":"EUR","amount":"5"}""", "$.to", "must not begin")]
     [InlineData("/withdrawals", """{"account":"nobody","currency":"EUR","amount":"5"}""", "$.account", "no account 'nobody'")]
     [InlineData("/deposits", """{"account":"alice","currency":"GBP","amount":"5"}""", "$.currency", "'GBP', only EUR, USD")]
     [InlineData("/accounts", """{"account":"carol","currencies":["EUR","EUR"]}""", "$.currencies", "named twice")]

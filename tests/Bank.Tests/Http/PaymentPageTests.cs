@@ -67,6 +67,27 @@ public sealed class PaymentPageTests(Browser shared)
         await Expect(other.Sent).ToHaveCountAsync(0);
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_payment_to_an_earlier_book_at_the_same_address_does_not_count()
+    {
+        await using var visit = await Visit.StartAsync(shared);
+        await visit.TransferAsync("20");
+        await Expect(visit.Page.Locator("#sent .accepted")).ToHaveCountAsync(1);
+        await visit.Page.EvaluateAsync("""
+            id => {
+              const done = JSON.parse(localStorage.getItem(Object.keys(localStorage)[0]));
+              localStorage.setItem(`payment:${id}`, JSON.stringify({ ...done, id, body: { ...done.body, amount: "10.00" } }));
+            }
+            """, $"{Guid.NewGuid()}");
+
+        await visit.Page.ReloadAsync();
+        await Expect(visit.Sent).ToHaveTextAsync(["Done: transfer of 20.00 EUR from alice to bob."]);
+        await visit.TransferAsync("10");
+
+        await Expect(visit.Sent.First).ToHaveTextAsync($"Done: {Ten}");
+        Assert.Equal("30.00", await visit.HeldByBobAsync());
+    }
+
     [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_payment_to_a_stopped_process_happens_once_after_a_reload()
     {

@@ -24,8 +24,14 @@ public sealed class StatementPageTests(Browser shared)
         await Expect(lines.First).ToHaveTextAsync("Opening balance2024-03-017,982.11 USD");
         await Expect(lines.Nth(1)).ToContainTextAsync("2024-03-04\u22124.00 USD");
         await Expect(lines.Last).ToHaveTextAsync("Closing balance2024-03-316,291.33 USD");
-        await visit.Page.ClickAsync("#entries li:first-child a");
-        await Expect(visit.Page.Locator("main")).ToContainTextAsync("bank.entry-recorded.v1");
+        foreach (var events in (string[])["#entries li:first-child a", "#statement-lines li:nth-child(2) a"])
+        {
+            await visit.Page.ClickAsync(events);
+            await Expect(visit.Page.Locator("main")).ToContainTextAsync("bank.entry-recorded.v1");
+            Assert.Contains("streams/entry", visit.Page.Url, StringComparison.Ordinal);
+            await visit.Page.GetByText("Back to the application").ClickAsync();
+            await Expect(lines).ToHaveCountAsync(12);
+        }
     }
 
     [SkippableFact(typeof(MissingToolException))]
