@@ -4,11 +4,14 @@ const natural = new Intl.Collator('en', { numeric: true });
 
 const inOrder = (a, b) => natural.compare(a.stream, b.stream) || (a.stream > b.stream) - (a.stream < b.stream) || a.version - b.version;
 
-/** An error without quoted texts, ids, numbers, addresses and the key of its stream. Exception types stay. */
+/** A status code with the word before it, a quoted text, or a word. */
+const parts = /(\b(?:status|code|error|http|success):? \d{1,5}\b)|'[^']*'|"[^"]*"|\S+/gi;
+
+/** An error without quoted texts, ids, numbers, addresses and the key of its stream. Exception types and status codes stay. */
 function patternOf({ error, stream }) {
   const key = stream.slice(stream.lastIndexOf('/') + 1);
   const varies = part => !/Exception\b/.test(part) && (/^['"]|[\d@]/.test(part) || part.split(/[/.,:;!?()]/).includes(key));
-  return error.replace(/'[^']*'|"[^"]*"|\S+/g, part => varies(part) ? '…' : part);
+  return error.replace(parts, (part, code) => !code && varies(part) ? '…' : part);
 }
 
 /** The letters by reaction and cause, with the largest group first. Streams and versions are in numeric order. */

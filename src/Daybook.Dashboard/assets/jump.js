@@ -20,6 +20,7 @@ export async function versionOf(stream, typed, last) {
   const time = timeOf(typed);
   if (!time) throw new Error(`'${typed}' is not a version or a date. Enter one such as 17, 2026-03-31 or 2026-03-31 14:00.`);
   const { version } = await fetchJson(`api/version?${new URLSearchParams({ stream, time: time.toJSON() })}`);
+  if (version === 1 && typed !== LongAgo) return { version, note: `Nothing was recorded before ${when(time)}. The first event is shown.` };
   return version ? { version } : { version: last, note: `The stream has no event since ${when(time)}. The last one is shown.` };
 }
 

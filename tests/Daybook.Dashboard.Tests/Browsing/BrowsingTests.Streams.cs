@@ -63,6 +63,8 @@ public sealed partial class BrowsingTests
         await Expect(remark).ToContainTextAsync("'2027-02-31' is not a version or a date.");
         await GoAsync("9999");
         await Expect(remark).ToContainTextAsync("The stream has only 1,501 events.");
+        await GoAsync("2024-03-31");
+        await Expect(remark).ToContainTextAsync("Nothing was recorded before 31 Mar 2024");
         await GoAsync("2999-01-01 14:00");
         await Expect(remark).ToContainTextAsync("The stream has no event since 1 Jan 2999");
         Assert.Empty(browser.Complaints);

@@ -35,6 +35,12 @@ public sealed partial class TroubleTests
 
         await Expect(page.Locator(".cause .why")).ToHaveTextAsync("FormatException: The <b>address</b> is missing.");
         Assert.InRange(await page.EvaluateAsync<int>("() => window.clicks"), 1, 4);
+        int[] sizes = [2, 1];
+        Assert.Equal(sizes, await page.EvaluateAsync<int[]>("""
+            async errors => (await import('./assets/causes.js'))
+              .byCause(errors.map((error, version) => ({ reaction: 'ship', stream: 'stock/pen', version, error })))
+              .map(group => group.letters.length)
+            """, (string[])["Order 7 got status 401.", "Order 8 got status 503.", "Order 9 got status 503."]));
         shop.Client.DefaultRequestHeaders.Add("Daybook-Tenant", "north");
         using var foreign = await shop.ActAsync("replay", """{"reaction":"ship","stream":"stock/@tenant:south/item1","version":1}""");
         Assert.Equal(HttpStatusCode.Forbidden, foreign.StatusCode);
