@@ -3,6 +3,7 @@ using System.ComponentModel.DataAnnotations;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Metadata;
@@ -111,7 +112,9 @@ internal sealed class BodyAnnotations(JsonSerializerOptions json, IServiceProvid
             .. from property in contract.Properties
                let member = new Member(property)
                where property.Get is not null && !Skips(member.Attributes)
-               where (property.Set ?? (object?)property.AssociatedParameter ?? property.ObjectCreationHandling) is not null
+               let handling = property.ObjectCreationHandling ?? contract.PreferredPropertyObjectCreationHandling
+                   ?? contract.Options.PreferredObjectCreationHandling
+               where (property.Set ?? (object?)property.AssociatedParameter) is not null || handling == JsonObjectCreationHandling.Populate
                    || member.Attributes.OfType<ValidationAttribute>().Any()
                select member,
         ];

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -90,9 +91,11 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
                 Receipt = Receipts.Of(request, body, identity),
                 RequestHash = factory.HashesRequest && identified.RequestHash == 0 ? OnlyByReceipt : identified.RequestHash,
             };
-            if (await retries.OutcomeAsync(name, asked).ConfigureAwait(false) is not { } recorded)
-                throw;
-            return ResultOf(recorded, RecordedAddress(recorded), !factory.HashesRequest && retries.MayBeOfOtherUser);
+            if (await retries.OutcomeAsync(name, asked).ConfigureAwait(false) is { } recorded)
+                return ResultOf(recorded, RecordedAddress(recorded), !factory.HashesRequest && retries.MayBeOfOtherUser);
+            if (Masked(e, body) is { } masked)
+                throw masked;
+            throw;
         }
         var receipt = Receipts.Of(request, body, identity) with
         {
@@ -115,6 +118,17 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
         {
             throw problem;
         }
+    }
+
+    /// <summary>The web server logs an exception of the route's function, which may quote a body with personal data.</summary>
+    /// <returns>Null if it has nothing to mask.</returns>
+    private static Exception? Masked(Exception error, BufferedBody body)
+    {
+        if (error is HttpProblemException or DaybookException || Receipts.PrivacyOf(typeof(TBody)) != RequestPrivacy.Marked)
+            return null;
+        var texts = JsonTexts.In(body.Bytes.Span, withNumbers: true);
+        MaskedErrors.Note(error, text => JsonTexts.Redact(text, texts));
+        return MaskedErrors.MaskOf(error) is null ? null : MaskedErrors.Of(error);
     }
 
     private static ValueTask<Outcome> PassAsync(

@@ -155,8 +155,9 @@ public static partial class DaybookEndpoints
     public static RouteHandlerBuilder MapReadTogether(this RouteGroupBuilder group, string pattern = "/aggregates")
     {
         ArgumentNullException.ThrowIfNull(group);
-        return group.MapGet(pattern, new ReadTogetherEndpoint().ReadAsync).WithMetadata(new TogetherRoute())
-            .Produces<AggregateState[]>().ProducesProblems(400, 404, 410, 503).DescribesAsOf();
+        var route = group.MapGet(pattern, new ReadTogetherEndpoint().ReadAsync).WithMetadata(new TogetherRoute());
+        GatewayCheck.Add(group, route);
+        return route.Produces<AggregateState[]>().ProducesProblems(400, 404, 410, 503).DescribesAsOf();
     }
 
     /// <summary>

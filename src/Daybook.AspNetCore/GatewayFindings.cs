@@ -35,6 +35,8 @@ internal sealed class GatewayFindings(IEnumerable<Endpoint> endpoints)
             .. open,
             .. Gateways.SelectMany(gateway => Unscoped(gateway).Concat(Unfiltered(gateway))),
             .. Gateways.SelectMany(gateway => Idle(gateway).Concat(Bypassed(gateway))),
+            .. _routes[null].Where(route => route.Metadata.GetMetadata<TogetherRoute>() is not null)
+                .Select(route => $"{NameOf(route)} is outside a gateway. Call MapReadTogether on the group that MapDaybook returns."),
         ];
         if (all.Length == 0)
             return null;
@@ -81,7 +83,7 @@ internal sealed class GatewayFindings(IEnumerable<Endpoint> endpoints)
     }
 
     private IEnumerable<string> Unfiltered(DaybookHttpOptions gateway) =>
-        from route in _routes[gateway]
+        from route in _routes[gateway].Concat(gateway.Book is null ? _routes[null] : [])
         where route.Metadata.GetMetadata<EventRoute>() is { Filter: null }
         let hidden = gateway.Catalog.Aggregates.Where(aggregate => !gateway.ServesAggregate(aggregate.StateType)).ToList()
         where hidden.Count > 0
@@ -107,9 +109,11 @@ internal sealed class GatewayFindings(IEnumerable<Endpoint> endpoints)
     /// <summary>Another gateway has its own rules, but a plain group has none.</summary>
     private IEnumerable<string> Bypassed(DaybookHttpOptions gateway) =>
         from route in _routes[null]
-        where gateway.Book is null && !route.Metadata.Any(item => item is IAllowAnonymous || GatewayPolicies.NamesPolicy(item))
+        where gateway.Book is null
         from type in gateway.Authorized
         where route.Metadata.GetMetadata<IDaybookRoute>()!.Concerns(type, gateway)
+            || (route.Metadata.GetMetadata<SentType>()?.Command.IsAssignableFrom(type) == true && gateway.Catalog.Commands.Contains(type))
+        where !GatewayPolicies.Replace(route, gateway, type)
         select $"{NameOf(route)} is outside the gateway at '{gateway.Prefix}', so Authorize<{type.Name}>() does not protect it. Map it " +
             $"on the group that MapDaybook returns, or add .RequireAuthorization(\"{gateway.PoliciesOf(type)[0].Policy}\") to it.";
 

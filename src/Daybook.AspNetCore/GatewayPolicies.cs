@@ -21,7 +21,9 @@ internal static class GatewayPolicies
         }
 
         // ASP.NET Core would let a group's AllowAnonymous override the policy.
-        if (metadata.Any(options.HasPolicy) && !OwnOf(metadata).Any(item => item is IAllowAnonymous))
+        var isStricterInside = metadata.LastOrDefault(item => item is IAllowAnonymous or IAuthorizeData or AuthorizationPolicy)
+            is not (null or IAllowAnonymous);
+        if ((isStricterInside || metadata.Any(options.HasPolicy)) && !OwnOf(metadata).Any(item => item is IAllowAnonymous))
         {
             foreach (var anonymous in metadata.OfType<IAllowAnonymous>().ToList())
                 metadata.Remove(anonymous);
@@ -34,9 +36,15 @@ internal static class GatewayPolicies
         || (endpoint.Metadata.GetMetadata<SentType>()?.Command.IsAssignableFrom(type) == true
             && !IsExempt(endpoint.Metadata, options, type));
 
-    /// <summary>Whether an item of metadata requires more than a login.</summary>
-    public static bool NamesPolicy(object item) =>
-        item is IAuthorizeData { Policy: not null } or IAuthorizeData { Roles: not null } or AuthorizationPolicy;
+    /// <summary>Whether a route outside the gateway has the policy of a type, or has made its own choice in place of it.</summary>
+    public static bool Replace(Endpoint endpoint, DaybookHttpOptions options, Type type)
+    {
+        var metadata = endpoint.Metadata;
+        return metadata.GetMetadata<IAllowAnonymous>() is not null
+            ? OwnOf(metadata).Any(item => item is IAllowAnonymous)
+            : OwnOf(metadata).Any(NamesPolicy)
+                || options.PoliciesOf(type).All(own => metadata.OfType<IAuthorizeData>().Any(each => each.Policy == own.Policy));
+    }
 
     /// <summary>Does what the authorization middleware does, for types that only the request shows.</summary>
     /// <returns>False if the request was challenged or forbidden.</returns>
@@ -70,6 +78,10 @@ internal static class GatewayPolicies
     private static bool IsExempt(IEnumerable<object> metadata, DaybookHttpOptions options, Type type) =>
         OwnOf(metadata).Any(item => item is IAllowAnonymous
             || (NamesPolicy(item) && metadata.OfType<SentType>().Any() && options.ServesCommand(type)));
+
+    /// <summary>Whether an item of metadata requires more than a login.</summary>
+    private static bool NamesPolicy(object item) =>
+        item is IAuthorizeData { Policy: not null } or IAuthorizeData { Roles: not null } or AuthorizationPolicy;
 
     /// <summary>What was added to the route itself. The metadata of its groups comes first.</summary>
     private static IEnumerable<object> OwnOf(IEnumerable<object> metadata) => metadata.SkipWhile(item => item is not IDaybookRoute);

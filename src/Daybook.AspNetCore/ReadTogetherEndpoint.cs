@@ -50,8 +50,7 @@ internal sealed class ReadTogetherEndpoint
 
         public Served(HttpContext context)
         {
-            Options = ServedBook.OptionsOf(context) ?? throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Call {nameof(DaybookEndpoints.MapReadTogether)} on the group that {nameof(DaybookEndpoints.MapDaybook)} returns.");
+            Options = ServedBook.OptionsOf(context)!;
             var catalog = context.RequestServices.GetRequiredKeyedService<BookCatalog>(Options.Book);
             Json = new GatewayJson(context.RequestServices, catalog);
             _categories = catalog.Aggregates.Where(aggregate => Options.ServesAggregate(aggregate.StateType)).ToDictionary(

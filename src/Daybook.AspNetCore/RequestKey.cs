@@ -50,9 +50,10 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
         return Id;
     }
 
-    /// <summary>What identifies a user; null if nothing does.</summary>
+    /// <summary>What identifies a user, or else a client application; null if nothing does.</summary>
     public static string? IdOf(ClaimsPrincipal user) =>
-        (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Identity?.Name;
+        (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Identity?.Name
+        ?? (user.FindFirst("oid") ?? user.FindFirst("client_id") ?? user.FindFirst("azp"))?.Value;
 
     /// <summary>Unlike a text key, it cannot be scoped to the user, because the client may look the command up by it.</summary>
     private static RequestKey OfGuid(CommandId id, HttpRequest request)

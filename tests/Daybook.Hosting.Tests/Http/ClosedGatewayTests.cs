@@ -125,6 +125,25 @@ public sealed class ClosedGatewayTests
             "new EventFilter { Category = \"jar\" }", "'/plain/puts' is outside the gateway");
     }
 
+    [Fact]
+    public async Task Routes_of_a_plain_group_cannot_bypass_the_gateway()
+    {
+        await using var app = Build(Environments.Development);
+        app.MapDaybook("/api", options => options.Expose<Put>().Authorize<Put>("keepers"));
+        var plain = app.MapGroup("/plain").RequireAuthorization("users");
+        plain.MapCommand<Put, Put>("/puts", (put, _) => put);
+        plain.MapCommand<Put, object>("/any", (put, _) => put);
+        plain.MapEvents();
+        plain.MapReadTogether();
+        plain.MapCommand<Put, Put>("/own", (put, _) => put).RequireAuthorization("owners");
+        app.MapGroup("/same").RequireAuthorization("keepers").MapCommand<Put, Put>("/puts", (put, _) => put);
+
+        var refusal = await ExpectRefusalAsync(app, "'/plain/puts' is outside", "'/plain/any' is outside", "'/plain/events' would stream",
+            "'/plain/aggregates' is outside");
+
+        Assert.DoesNotMatch("/own|/same", refusal);
+    }
+
     private static async Task<string> ExpectRefusalAsync(WebApplication app, params string[] parts)
     {
         var refused = await Assert.ThrowsAsync<DaybookException>(() => app.StartAsync());

@@ -39,6 +39,17 @@ public sealed class MaskedLogTests
     }
 
     [Fact]
+    public async Task Exception_of_a_routes_function_is_logged_without_the_body()
+    {
+        await using var gateway = await StartAsync();
+
+        var answer = await gateway.Client.PostAsync("/daybook/remind", $$"""{"member":"m1","name":"{{Name}}","number":{{Number}}}""");
+
+        Assert.Equal(500, answer.Status);
+        await ExpectMaskedAsync("route cannot use *** (***)");
+    }
+
+    [Fact]
     public async Task Path_is_logged_without_its_values()
     {
         await using var gateway = await StartAsync();
@@ -82,7 +93,12 @@ public sealed class MaskedLogTests
 
     private Task<Gateway> StartAsync() => Gateway.StartAsync(
         options => options.Expose<Enroll>().Expose<Greet>(),
-        all => all.MapCommand("/enroll/{name}", (_, request) => new Enroll("m1", "handler", request.Route("name"), 1)),
+        all =>
+        {
+            all.MapCommand("/enroll/{name}", (_, request) => new Enroll("m1", "handler", request.Route("name"), 1));
+            all.MapCommand<Remind, Greet>("/remind",
+                (body, _) => throw new FormatException($"route cannot use {body.Name} ({body.Number})"));
+        },
         services => services.AddSingleton<ILoggerProvider>(_log),
         book: book => book.AddHandlers(typeof(Handlers)).AddPreparation<Lookup>().AddBehavior<Check>().AddReaction<Welcome>()
             .AddProjection<Roster, JarRow>().AddTimers().ConfigureProjections(options => options with { AttemptsBeforeParking = 1 }));

@@ -43,6 +43,22 @@ public sealed class RoutePolicyTests
         Assert.Equal(401, (await gateway.Client.GetAsync("/daybook/aggregates?id=jar/a")).Status);
     }
 
+    [Theory, InlineData("own"), InlineData("same"), InlineData("login"), InlineData("group/plain"), InlineData("other")]
+    public async Task Policy_of_a_route_holds_in_a_gateway_that_allows_anonymous_callers(string route)
+    {
+        await using var gateway = await Gateway.StartAsync(options => options.Expose<Put>().Authorize<Put>("keepers"), all =>
+        {
+            all.AllowAnonymous();
+            all.MapCommand<int, Put>("/own", PutOf).RequireAuthorization(policy => policy.RequireClaim("sub"));
+            all.MapCommand<int, Put>("/same", PutOf).RequireAuthorization("keepers");
+            all.MapCommand<int, Take>("/login", (amount, _) => new("a", amount)).RequireAuthorization();
+            all.MapGroup("/group").RequireAuthorization().MapCommand<int, Take>("/plain", (amount, _) => new("a", amount));
+            all.MapPost("/other", () => "open").RequireAuthorization();
+        });
+
+        Assert.Equal(401, (await gateway.Client.PostAsync($"/daybook/{route}", "1")).Status);
+    }
+
     [Theory, InlineData("all", 403), InlineData("jars", 403), InlineData("types", 403), InlineData("cups", 200), InlineData("open", 200)]
     public async Task Policy_of_an_aggregate_holds_for_each_stream_that_can_have_its_events(string route, int status)
     {

@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Daybook.AspNetCore;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -24,6 +25,19 @@ public sealed class SharedKeyTests
         foreach (var other in new[] { "bob", "" })
             Assert.Equal("CommandIdReused", (await EmptyAsync(gateway, route, other)).Text("code"));
         Assert.Equal(first.Text("result"), (await EmptyAsync(gateway, route, "ann")).Text("result"));
+    }
+
+    [Theory, InlineData("oid"), InlineData("client_id"), InlineData("azp")]
+    public void Client_application_without_a_user_has_its_own_keys(string claim)
+    {
+        Assert.NotEqual(IdOf("first"), IdOf("second"));
+
+        CommandId IdOf(string client)
+        {
+            var context = new DefaultHttpContext { User = new(new ClaimsIdentity([new Claim(claim, client)], "bearer")) };
+            context.Request.Headers["Idempotency-Key"] = "order 1";
+            return RequestKey.Of(context.Request, tenant: null).Id;
+        }
     }
 
     [Fact]

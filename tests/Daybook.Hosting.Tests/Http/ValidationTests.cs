@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using System.Text.Json.Serialization;
 using Daybook.AspNetCore;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,6 +19,7 @@ public sealed class ValidationTests
     [InlineData("commands/Refill", """{"jar":"a","amount":51}""", "$.amount")]
     [InlineData("refills", """{"jar":"a","amount":-5}""", "$.amount")]
     [InlineData("looked-up", """{"name":"too long"}""", "$.name")]
+    [InlineData("filled", """{"scoops":[{"name":"too long"}]}""", "$.scoops[0].name")]
     public async Task Invalid_body_sends_no_command(string route, string json, string field)
     {
         await using var gateway = await StartAsync();
@@ -58,6 +60,7 @@ public sealed class ValidationTests
         {
             all.MapCommand<Refill, Put>("/refills", (body, _) => new(body.Jar, body.Amount));
             all.MapCommand<Refill, Put>("/unchecked", (body, _) => new(body.Jar, body.Amount)).DisableValidation();
+            all.MapCommand<Filled, Put>("/filled", (body, _) => new("a", body.Scoops.Count));
             all.MapCommand<Scoop, Limit, Put>("/looked-up", (_, _, _, limit, _) => Task.FromResult(new Put("a", limit.Most)));
         },
         replace: services => (validates ? services.AddValidation() : services).AddSingleton(_limit),
@@ -72,6 +75,12 @@ public sealed class ValidationTests
     {
         [Required, StringLength(4)]
         public required string Name { get; init; }
+    }
+
+    [JsonObjectCreationHandling(JsonObjectCreationHandling.Populate)]
+    private sealed class Filled
+    {
+        public List<Scoop> Scoops { get; } = [];
     }
 
     private sealed record Refill(string Jar, [Range(1, 100)] int Amount, Scoop[]? Scoops, Dictionary<string, Scoop>? Spare)
