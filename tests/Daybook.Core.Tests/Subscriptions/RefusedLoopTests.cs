@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Reading;
 
 namespace Daybook.Core.Tests.Subscriptions;
@@ -48,6 +49,20 @@ public sealed class RefusedLoopTests
         Assert.Matches("'post' is new, and 'mails' has the same filter.*BookPosition.Beginning", refusal.Message);
         Assert.Equal(read[0], (await streams.SubscribeAsync("post", from: BookPosition.Beginning).FirstAsync()).Recorded.Stream);
         Assert.Equal(read[0], (await streams.SubscribeAsync("logs", new() { Category = "log" }).FirstAsync()).Recorded.Stream);
+    }, seeds: 1);
+
+    [Fact]
+    public void New_name_needs_a_start_if_the_subscriber_of_the_other_was_killed() => SharedBook.Run(async shared =>
+    {
+        await shared.FillAsync(3);
+        await shared.Owner.Streams.SubscribeAsync("mails").Select(each => each.Recorded).Take(3).ToListAsync();
+        var records = shared.Owner.Storage.Value!.Coordinator;
+        var left = (await records.ReadAsync($"{BookKeys.Subscriptions}/mails"))!;
+        await records.UpdateAsync(left.Key, SubscriptionState.Parse(left).With(new("killed", 1, [0])).ToBytes(), left.Version);
+
+        var refusal = await Assert.ThrowsAsync<DaybookException>(() => shared.Owner.Streams.SubscribeAsync("post").FirstAsync().AsTask());
+
+        Assert.Contains("'post' is new", refusal.Message, StringComparison.Ordinal);
     }, seeds: 1);
 
     [Fact]
