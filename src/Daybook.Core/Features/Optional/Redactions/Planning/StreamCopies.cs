@@ -18,7 +18,10 @@ internal sealed class StreamCopies(IReadOnlyList<FieldChoice> chosen)
         }
         if (isEmpty)
             await ReadKeptAsync(partitions, stream, cancellationToken).ConfigureAwait(false);
-        _alike.Reverse();
+        // An event can outlive later ones that have expired, and the reading has ended at those.
+        _alike.AddRange([.. chosen.Select(each => each.Event).Where(each => each.Stream == stream)
+            .ExceptBy(_alike.Select(each => each.Version), each => each.Version)]);
+        _alike.Sort((one, other) => one.Version.Value.CompareTo(other.Version.Value));
     }
 
     /// <summary>This stream's copy of an event. The events of one command have the same order in each of their streams.</summary>
