@@ -27,7 +27,12 @@ internal sealed class UnerasedEvents(Book book)
         StreamId subject, IRemovalFindings findings, bool force, CancellationToken cancellationToken)
     {
         var found = await FindAsync(subject.Value, cancellationToken).ConfigureAwait(false);
-        foreach (var stream in found.Where(each => each.Members.Length == 0).Select(each => each.Event.Stream.Value).Distinct())
+        foreach (var type in found.Where(each => each.Members is null).Select(each => each.Event.Type).Distinct())
+        {
+            findings.Blocks($"Events of the type '{type}' have the subject's data in plain text, and only their upcast marks it. Add " +
+                "[PersonalData] and [DataSubject] to the members of the old class too, so that forgetting redacts them.");
+        }
+        foreach (var stream in found.Where(each => each.Members is []).Select(each => each.Event.Stream.Value).Distinct())
         {
             var keys = book.Model.Codec.Personal.RequiredKeys;
             await keys.LoadMissingAsync([stream], cancellationToken).ConfigureAwait(false);
@@ -36,8 +41,8 @@ internal sealed class UnerasedEvents(Book book)
         }
         var requests =
             from each in found
-            where each.Members.Length > 0
-            let fields = BlankFields.Of(each.Event, each.Members)
+            where each.Members is [_, ..]
+            let fields = BlankFields.Of(each.Event, each.Members!)
             group (each.Event.Version.Value, Fields: fields)
                 by (each.Event.Stream, each.Event.Type, string.Join<RedactedField>('\n', fields)) into alike
             select new RedactionRequest(alike.Key.Stream, [.. alike.Select(each => each.Value)], alike.First().Fields, Reason)
@@ -62,14 +67,15 @@ internal sealed class UnerasedEvents(Book book)
         }
     }
 
-    /// <returns>The events with their plain members. One without any is encrypted for its stream instead of the subject.</returns>
-    private async ValueTask<List<(RecordedEvent Event, string[] Members)>> FindAsync(string subject, CancellationToken cancellationToken)
+    /// <returns>The events with their plain members. One without any is encrypted for its stream instead of the subject. Null stands for
+    /// members that only an upcast marks.</returns>
+    private async ValueTask<List<(RecordedEvent Event, string[]? Members)>> FindAsync(string subject, CancellationToken cancellationToken)
     {
-        var found = new List<(RecordedEvent, string[])>();
+        var found = new List<(RecordedEvent, string[]?)>();
         var codec = book.Model.Codec;
         if (codec.Personal.Types.Count == 0)
             return found;
-        var marks = MarksOf(codec.Personal.Types);
+        var marks = MarksOf(codec);
         using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         foreach (var some in book.Client.Partitions.Map.All.Chunk(PartitionsAtOnce))
         {
@@ -80,21 +86,22 @@ internal sealed class UnerasedEvents(Book book)
     }
 
     /// <summary>A hash of all that decides whether an event exposes anybody's data.</summary>
-    private static string MarksOf(IEnumerable<PersonalType> types)
+    private static string MarksOf(EventCodec codec)
     {
+        var names = codec.Personal.Types.Select(type => type.Name).ToHashSet();
         var marks =
-            from type in types
+            from type in codec.Personal.Types
             from member in type.Members
             select string.Join(' ', type.Name, type.HasIndirectSubject, string.Join(',', type.SubjectCategories), member.Name,
                 member.Subject, member.FollowsOthers, member.IsOmitted, Convert.ToHexString(member.Erased));
-        var text = string.Join('\n', marks.Order(StringComparer.Ordinal));
+        var text = string.Join('\n', marks.Concat(codec.Versions.Expand(names).Except(names)).Order(StringComparer.Ordinal));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
     }
 
-    private async Task<List<(RecordedEvent, string[])>> SearchAsync(
+    private async Task<List<(RecordedEvent, string[]?)>> SearchAsync(
         PartitionId partition, EventCodec codec, string marks, string subject, CancellationToken cancellationToken)
     {
-        var found = new List<(RecordedEvent, string[])>();
+        var found = new List<(RecordedEvent, string[]?)>();
         var partitions = book.Client.Partitions;
         var coordinator = await book.Checked.CoordinatorAsync(cancellationToken).ConfigureAwait(false);
         var (known, unsaved) = _last.TryGetValue(partition, out var last) && last.Spans.Marks == marks ? last
@@ -131,7 +138,10 @@ internal sealed class UnerasedEvents(Book book)
                 found.Add((recorded, []));
             if (exposed.Where(each => each.Subject == subject).Select(each => each.Member).OfType<string>().ToArray() is [_, ..] plain)
                 found.Add((recorded, plain));
-            return exposed.Count > 0;
+            var upcast = ExposedValues.BehindUpcast(codec, recorded);
+            if (upcast.Contains(subject))
+                found.Add((recorded, null));
+            return exposed.Count > 0 || upcast.Length > 0;
         }
     }
 }

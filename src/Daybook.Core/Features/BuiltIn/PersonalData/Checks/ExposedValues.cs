@@ -1,3 +1,6 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text.Json;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
@@ -26,6 +29,42 @@ internal static class ExposedValues
             exposed.AddRange(subjects.Distinct().Select(subject => (subject, (string?)null)));
         return exposed;
     }
+
+    /// <summary>The subjects whose marked members an upcast fills from an event of a type without marks. A constant of the upcast does
+    /// not count.</summary>
+    public static string[] BehindUpcast(EventCodec codec, RecordedEvent recorded)
+    {
+        if (recorded.ContentType is not null || codec.TypeOf(new EventData(recorded.Type, default)) is not { } stored
+            || !codec.IsUpcast(stored) || codec.Personal.Types.Any(each => each.Type == stored)
+            || !codec.Registered.VersionsOf(stored).Any(version => codec.Personal.Types.Any(each => each.Type == version)))
+            return [];
+        try
+        {
+            var body = codec.Read(recorded);
+            if (codec.Personal.Types.FirstOrDefault(each => each.Type == body.GetType()) is not { } type)
+                return [];
+            var json = new ArrayBufferWriter<byte>();
+            codec.Serializer.Serialize(body, json);
+            var old = JsonTexts.In(recorded.Data.Span, withNumbers: true);
+            return
+            [
+                .. from value in JsonElement.Parse(json.WrittenSpan).EnumerateObject()
+                   from member in type.Members
+                   where member.Name.Equals(value.Name, StringComparison.OrdinalIgnoreCase)
+                   where JsonTexts.In(JsonMarshal.GetRawUtf8Value(value.Value), withNumbers: true).Exists(text => Overlaps(text, old))
+                   select type.Subjects[member.Subject] is null
+                       ? recorded.Stream.Value
+                       : MemberCipher.SubjectOf(type, member.Subject, body, recorded.Stream),
+            ];
+        }
+        catch (DaybookException)
+        {
+            return [recorded.Stream.Value]; // it cannot be read, or names nobody
+        }
+    }
+
+    private static bool Overlaps(string text, List<string> others) => others.Exists(other =>
+        text.Contains(other, StringComparison.OrdinalIgnoreCase) || other.Contains(text, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>An event that names nobody, or cannot be read, belongs to its aggregate.</summary>
     private static string[] SubjectsOf(EventCodec codec, PersonalType type, RecordedEvent recorded) =>
