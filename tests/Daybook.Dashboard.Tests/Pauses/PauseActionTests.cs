@@ -68,7 +68,8 @@ public sealed class PauseActionTests(SharedBrowser shared) : IClassFixture<Share
         await ExpectAsync(shop, 0, "would get 4 events again", $"reactions rewind mail --since {Always} --dry-run");
         await ExpectAsync(shop, 2, "is not paused", $"reactions rewind mail --since {Always} --yes");
         await ExpectAsync(shop, 0, "", "reactions pause mail");
-        await ExpectAsync(shop, 0, "Paused", "reactions list");
+        await Wait.UntilAsync(
+            async () => (await ExpectAsync(shop, 0, "", "reactions list")).Contains("Paused", StringComparison.Ordinal), "it was paused");
 
         await ExpectAsync(shop, 0, "it gets 1 event again", $"reactions rewind mail --position {last} --yes");
 
