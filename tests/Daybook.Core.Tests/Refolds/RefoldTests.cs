@@ -39,7 +39,10 @@ public sealed class RefoldTests
         await ExpectMissedAsync(book.ReadModel<Usage>(), "Handles = HandledRemovals.AggregateDeletion");
         await book.DisposeAsync();
         await using (var restarted = await _market.OpenWithAsync(builder => builder.AddProjection<Everything, Usage>()))
-            await ExpectMissedAsync(restarted.ReadModel<Usage>(), "Handles = HandledRemovals.AggregateDeletion");
+        {
+            await ExpectMissedAsync(restarted.ReadModel<Usage>(), "declare its Categories");
+            await Wait.UntilAsync(() => ProgressWatch.FindingsOf(restarted).ContainsKey("read models"), "the health check named it");
+        }
         await using var declared = await _market.OpenWithAsync(builder => builder.AddProjection<EverythingHandled, Usage>());
         Assert.Equal(new Usage(7 + 60), await declared.ReadModel<Usage>().GetAsync("all"));
     }

@@ -39,6 +39,26 @@ public sealed class DeletedCopyTests
             each => Assert.NotEqual(true, each.Recorded.Metadata.Headers?.ContainsKey(ResultSources.Header)));
     }, book => book.AddHandlers(typeof(DeskHandlers)).Configure(options => options.CommandWindow = 1000));
 
+    [Theory, InlineData(false), InlineData(true)]
+    public void Rejection_loses_its_detail_if_it_has_looked_the_aggregate_up(bool redacts) => new Desk().Run(async club =>
+    {
+        await club.AcceptAsync(club.Book, s_ann, s_bob, new Join("cy", "cy@example.org", "red"), new Reward("ann", 77));
+        (Vouch Command, CommandId Id)[] sent = [(new("bob", "ann"), club.NewId()), (new("bob", "cy"), club.NewId())];
+        Assert.Equal(["too-few: ann has 77", "too-few: cy has 0"], await RejectionsAsync());
+
+        if (redacts)
+            await club.Book.Admin.RedactAsync(new RedactionRequest(s_annOnly[0], [2], [new("points", "0")], "Ticket"));
+        else
+            await club.Book.Admin.DeleteAggregatesAsync(s_annOnly);
+
+        await club.ReopenAsync();
+        Assert.Equal(["too-few: ", "too-few: cy has 0"], await RejectionsAsync());
+
+        async Task<List<string>> RejectionsAsync() => await sent.ToAsyncEnumerable()
+            .Select(async (each, token) => (Outcome.Rejected)await club.Book.SendAsync(each.Command, each.Id, null, token))
+            .Select(rejected => $"{rejected.Reason}: {rejected.Detail}").ToListAsync();
+    });
+
     [Fact]
     public void Timers_that_need_it_end_without_a_trace_and_those_that_do_not_still_fire() => new Desk().Run(async club =>
     {
@@ -55,24 +75,33 @@ public sealed class DeletedCopyTests
         Assert.Empty((await club.North.RejectionsOfAsync<Member>("bob")).Commands);
     });
 
-    [Fact]
-    public void Error_of_another_aggregates_letter_is_cleared_within_the_tenant()
+    [Theory, InlineData(false), InlineData(true)]
+    public void Error_of_another_aggregates_letter_is_cleared_unless_it_is_another_tenants(bool ofTenant)
     {
         var desk = new Desk { MaxAttempts = 1, Then = GiveUp.DeadLetter };
         desk.Run(async club =>
         {
-            await club.AcceptAsync(club.North, s_ann, s_bob, new Reward("ann", Secret));
-            await club.AcceptAsync(club.Book, s_ann, s_bob);
+            IDaybook[] books = [club.North, club.Other, club.Book];
+            foreach (var book in books)
+                await club.AcceptAsync(book, s_ann, s_bob);
+            await club.AcceptAsync(club.North, new Reward("ann", Secret));
             await club.PassAsync(1);
-            desk.Work = async context => throw new IOException($"Ann has {(await context.Book.ReadAsync<Member>("ann")).State!.Points}.");
-            await club.AcceptAsync(club.North, new Reward("bob", 1));
-            await club.AcceptAsync(club.Book, new Reward("bob", 1));
+            desk.Work = async context =>
+            {
+                var read = context.Recorded.Metadata.Tenant is null ? club.North : context.Book;
+                throw new IOException($"Ann has {(await read.ReadAsync<Member>("ann")).State!.Points}.");
+            };
+            foreach (var book in books)
+                await club.AcceptAsync(book, new Reward("bob", 1));
             await club.PassAsync(1);
 
-            await club.North.Admin.DeleteAggregatesAsync(s_annOnly);
+            if (ofTenant)
+                await club.Book.Admin.DeleteTenantAsync("north");
+            else
+                await club.North.Admin.DeleteAggregatesAsync(s_annOnly);
 
-            Assert.Equal([ErasedErrors.Text, "IOException: Ann has 0."],
-                (await club.Book.DeadLetters.ListAsync()).Select(letter => letter.Error));
+            var errors = (await club.Book.DeadLetters.ListAsync()).Select(letter => letter.Error);
+            Assert.Equal(["IOException: Ann has 0.", ErasedErrors.Text], errors.Distinct().Order(StringComparer.Ordinal));
             Assert.Empty(await club.SearchAsync(Digits));
         });
     }

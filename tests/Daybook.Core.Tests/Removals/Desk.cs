@@ -16,8 +16,13 @@ public sealed record Pledge(string From, string To, int Points);
 
 public sealed record Greet(string Member, string Friend, int Points, bool IsDue);
 
+public sealed record Vouch(string Member, string Friend);
+
 public static class DeskHandlers
 {
+    public static Decision Handle(Vouch c, Member member, IAggregates<Member> members) =>
+        Decision.Reject("too-few", $"{c.Friend} has {members.Get(c.Friend).Points}");
+
     public static Decision<string> Handle(Ask c, Member member) => Decision.Nothing.Return($"has {member.Points}");
 
     public static Decision<string> Handle(Tally c, Member member) => Decision.Emit(new Scored(0)).Return($"has {member.Points}");

@@ -33,6 +33,23 @@ public sealed class UnhandledWorkTests
         Assert.Equal([-1], await ClubBook.PointsAsync("ann", club.North));
     });
 
+    [Fact]
+    public void Deletion_waits_for_all_steps_of_a_saga_that_needs_the_aggregate() => _desk.Run(async club =>
+    {
+        List<Outcome> steps = [];
+        _desk.Work = async context =>
+        {
+            await club.PassAsync(1);
+            if (context.Event is Scored { Points: < 4 } scored)
+                steps.Add(await context.Book.SendAsync(new Reward("ann", scored.Points + 1), club.NewId()));
+        };
+        await club.AcceptAsync(club.Book, s_ann, new Reward("ann", 1));
+
+        await club.Book.Admin.DeleteAggregatesAsync(s_annOnly);
+
+        Assert.Equal([true, true, true], steps.Select(step => step is Outcome.Accepted));
+    });
+
     [Theory]
     [InlineData(false, "makes no progress"), InlineData(false, "is parked"), InlineData(false, "is paused"), InlineData(true, "is parked")]
     public void Stopped_reaction_refuses_a_deletion_unless_it_is_forced(bool ofTenant, string why) => _desk.Run(async club =>

@@ -11,8 +11,8 @@ internal sealed partial class SideEffectSwitch(Opening<StoredBook> storage, JobS
 {
     /// <summary>Continues a sentence about side effects.</summary>
     public const string AreOff =
-        "are off in this copy of a book. Run 'daybook side-effects on' to start its reactions, outlets and timers, or call " +
-        "book.Admin.TurnOnSideEffectsAsync(). Unless the original is gone, first point them to test services.";
+        "are off in this copy of a book. Run 'daybook side-effects on' with --book while the application is stopped, or call " +
+        "book.Admin.TurnOnSideEffectsAsync(). Unless the original is gone, first point its reactions, outlets and timers to test services.";
 
     public const string Reason = $"Side effects {AreOff}";
 

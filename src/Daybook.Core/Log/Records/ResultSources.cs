@@ -6,8 +6,8 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// The header that says which aggregates a command's result may come from, where the record's events do not. It has a hash of each name,
-/// because the name of a claim is a value of the application.
+/// The header that says which aggregates a command's result or rejection may come from, where the record does not. It has a hash of each
+/// name, because the name of a claim is a value of the application.
 /// </summary>
 internal static class ResultSources
 {

@@ -114,10 +114,14 @@ internal sealed class AggregateEditor(
 
     private void EditFailure(in JournalRecord record, RecordEncoder edited)
     {
-        if (!NamedBy(record).Any())
+        var isNamed = NamedBy(record).Any();
+        if (!isNamed && !ResultSources.HasAny(record.Command.Header(ResultSources.Header), _hashes))
             return;
         edited.WriteByte((byte)record.Kind);
-        if (record.Outcome(default) is Outcome.Conflict conflict)
+        var outcome = record.Outcome(default);
+        if (!isNamed && outcome is Outcome.Rejected lookedUp)
+            RecordBodies.WriteRejected(edited, HeaderOf(record.Command) with { Sources = null }, lookedUp.Reason, detail: null);
+        else if (outcome is Outcome.Conflict conflict)
             RecordBodies.WriteConflict(edited, Bare(record.Command), conflict.Stream.Value, conflict.Actual.Value);
         else
             RecordBodies.WriteRejected(edited, Bare(record.Command), Tombstones.Reason, detail: null);

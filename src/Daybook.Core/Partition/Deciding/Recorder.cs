@@ -43,13 +43,17 @@ internal sealed class Recorder(PartitionContext context)
         return record.Commit();
     }
 
-    /// <summary>A rejection with the aggregates that its command names, unless they make the record too large.</summary>
+    /// <summary>A rejection with the aggregates that its command names, and the sources of its detail, unless they make the record too
+    /// large.</summary>
     public Location Rejected(WriteRequest request, string reason, string? detail, long time)
     {
         var named = request.All?.Take(request.Named).Select(target => target.Stream) ?? [request.First.Stream];
         try
         {
-            return Rejected(HeaderOfFailure(request, time, named), reason, detail);
+            var sources = detail is not null && request.All is { } all && all.Length > request.Named && context.RecordsSources()
+                ? ResultSources.TextOf(all)
+                : null;
+            return Rejected(HeaderOfFailure(request, time, named) with { Sources = sources }, reason, detail);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.TooLarge)
         {

@@ -65,7 +65,7 @@ internal sealed class RenamedReactions(NameCheck check)
             var name = PlainNameOf(old);
             if (await BacklogAsync(old, cancellationToken).ConfigureAwait(false) is not null)
                 check.Refuse(name, change.Id, $"The reaction or outlet '{name}' is gone, and has unhandled events. Register it until " +
-                    $"it has caught up, or give them up with 'daybook reactions retire {name}'.");
+                    $"it has caught up, or give them up with 'daybook reactions retire {name} --book BOOK'.");
         }
     }
 
@@ -88,7 +88,8 @@ internal sealed class RenamedReactions(NameCheck check)
         {
             check.Refuse(name, id,
                 $"The reaction or outlet '{name}' is gone, {NameChange.List(added.Select(PlainNameOf))} is new, and {why}. If it was " +
-                $"renamed, keep its stored name. If it was removed, retire it with 'daybook reactions retire {name}'.");
+                $"renamed, keep its stored name. If it was removed, give up its unhandled events with " +
+                $"'daybook reactions retire {name} --book BOOK'.");
         }
     }
 

@@ -54,6 +54,9 @@ public sealed record ForgottenSubject(StreamId Subject, DateTimeOffset At, IRead
     /// <summary>Sentences that name the copies that Daybook cannot reach, and what <see cref="RemovalOptions.Force"/> has passed over.
     /// </summary>
     public IReadOnlyList<string> Unreachable { get; init; } = [];
+
+    /// <summary>The subject and the time, followed by a line for each sentence of <see cref="Unreachable"/>.</summary>
+    public override string ToString() => string.Join('\n', Unreachable.Prepend($"Forgot '{Subject}' at {At.UtcDateTime:u}."));
 }
 
 /// <summary>A stored event that contains a person's data, and whether that data is encrypted, erased or in plain text.</summary>

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
@@ -53,7 +52,7 @@ internal sealed class AggregateRemoval(RemovalOrder order, DeletionPlan plan, Re
     }
 
     public override string EditError(StreamId stream, long version, string error) =>
-        EngineEvents.IsPartitionStream(stream) || Tenants.Contains(TenantOf(stream)) ? ErasedErrors.Text : error;
+        TenantOf(stream) is not { } tenant || Tenants.Contains(tenant) ? ErasedErrors.Text : error;
 
     private static IEnumerable<(object Event, string Name)> EndsOf(IEnumerable<EndedTimer> timers) =>
         from some in timers.Order().Chunk(TimersEnded.FewTimers)

@@ -9,6 +9,9 @@ namespace Daybook.Core.Features;
 /// <param name="scope">The tenant whose plain keys the caller uses; none for stored names.</param>
 internal sealed class DeletionClient(BookClient client, TenantScope scope)
 {
+    /// <summary>So many times the consumers are waited for again, because the aggregates have got new events meanwhile.</summary>
+    private const int MostSagaSteps = 16;
+
     private string OfTenant => scope.IsNone ? "" : $" for tenant '{scope.Tenant}'";
 
     /// <summary>Places the order, and does not wait for it. It joins one that is running for the same aggregates.</summary>
@@ -49,7 +52,7 @@ internal sealed class DeletionClient(BookClient client, TenantScope scope)
             throw Bad($"The stream '{scope.Local(new StreamId(unknown))}' has no events{OfTenant}. Names are case-sensitive, a tenant's " +
                 "aggregate needs its tenant, and 'daybook streams list' shows the streams.");
         await AskAllAsync(searches: true).ConfigureAwait(false);
-        var places = await client.Removals.CheckAsync(plan.ToOrder(), RemovalCaller.Of(client), cancellationToken).ConfigureAwait(false);
+        var places = await CheckAsync(plan, cancellationToken).ConfigureAwait(false);
         return new DeletionFindings(found, scope, client.Models.Now).Report(plan.Streams) with
         {
             Removed = places.Removed(), Unreachable = scope.Local(places.Unreachable()),
@@ -67,6 +70,30 @@ internal sealed class DeletionClient(BookClient client, TenantScope scope)
     }
 
     private static DaybookException Bad(string why) => new(ErrorCode.InvalidArgument, $"{why} Nothing was deleted.");
+
+    /// <summary>The next step of a saga may need the aggregates, so they stay open while its steps add events to them.</summary>
+    private async ValueTask<RemovalFindings> CheckAsync(DeletionPlan plan, CancellationToken cancellationToken)
+    {
+        var versions = await SumOfVersionsAsync(plan, cancellationToken).ConfigureAwait(false);
+        for (var steps = 0; ; steps++)
+        {
+            var found = await client.Removals.CheckAsync(plan.ToOrder(), RemovalCaller.Of(client), cancellationToken).ConfigureAwait(false);
+            if (!found.HasConsumers || plan.Force || steps == MostSagaSteps)
+                return found;
+            var before = versions;
+            versions = await SumOfVersionsAsync(plan, cancellationToken).ConfigureAwait(false);
+            if (versions == before)
+                return found;
+        }
+    }
+
+    private async ValueTask<long> SumOfVersionsAsync(DeletionPlan plan, CancellationToken cancellationToken)
+    {
+        var partitions = plan.Streams.Select(stream => client.Partitions.Map.Of(new StreamId(stream))).Distinct();
+        var responses = await Task.WhenAll(partitions.Select(partition =>
+            AskAsync(new DeletionSurveyQuery(partition, plan.Streams, searches: false), cancellationToken))).ConfigureAwait(false);
+        return responses.SelectMany(each => each).Where(each => each.Key.Kind == TraceKind.Version).Sum(each => each.Value);
+    }
 
     private string Stored(StreamId stream)
     {

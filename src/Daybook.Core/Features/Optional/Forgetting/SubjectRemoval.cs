@@ -35,5 +35,5 @@ internal sealed class SubjectRemoval : Removal
     public override bool TryEdit(in JournalRecord record, RecordEncoder edited) => false;
 
     public override string EditError(StreamId stream, long version, string error) =>
-        EngineEvents.IsPartitionStream(stream) || Reserved.ScopeOf(stream).Tenant == Scope.Tenant ? ErasedErrors.Text : error;
+        Reserved.ScopeOf(stream).Tenant is not { } tenant || tenant == Scope.Tenant ? ErasedErrors.Text : error;
 }

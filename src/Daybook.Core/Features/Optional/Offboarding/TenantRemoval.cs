@@ -46,8 +46,9 @@ internal sealed class TenantRemoval : Removal
     public override ValueTask<List<TimerRow>> EditAsync(List<TimerRow> timers, CancellationToken cancellationToken) =>
         new(timers.FindAll(row => row.Command?.Scope() == _notice.Tenant).ConvertAll(row => row with { Command = null }));
 
-    /// <summary>Other tenants' consumers cannot read its aggregates.</summary>
-    public override string EditError(StreamId stream, long version, string error) => error;
+    /// <summary>A consumer of an event outside tenants may have entered this one.</summary>
+    public override string EditError(StreamId stream, long version, string error) =>
+        TenantScope.Of(stream).IsNone ? ErasedErrors.Text : error;
 
     public override async ValueTask EndAsync(CancellationToken cancellationToken) =>
         await new TenantLeftovers(_book, _scope).RemoveAsync(cancellationToken).ConfigureAwait(false);

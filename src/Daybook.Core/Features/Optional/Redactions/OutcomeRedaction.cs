@@ -11,6 +11,9 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
 {
     private OldValues Old => scope.Plan.Old;
 
+    private HashSet<ulong> Hashes =>
+        field ??= [.. scope.Plan.Streams.Select(stream => ResultSources.HashOf(Encoding.UTF8.GetBytes(stream)))];
+
     /// <summary>Writes the header, whose last part is the result.</summary>
     /// <returns>Whether it has changed.</returns>
     public bool WriteHeader(in JournalRecord record, RecordEncoder edited)
@@ -64,7 +67,8 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
         // Clients act on a reason that is a code, such as "creditCard-expired".
         var newReason = Old.Mask(reason, reason.Contains(' ', StringComparison.Ordinal) ? reach : Reach.Distinctive, check);
         // The detail of a redacted aggregate's rejection may have a short value, or any part of one, which no search would find.
-        var newDetail = detail is null || isOwn ? null : Redact(detail, reach, check);
+        var hasRead = isOwn || ResultSources.HasAny(record.Command.Header(ResultSources.Header), Hashes);
+        var newDetail = detail is null || hasRead ? null : Redact(detail, reach, check);
         if (check.HasDoubts)
             scope.Findings?.Doubts(Place.Rejection, record.Command.Id.ToString());
         if (newReason == reason && newDetail == detail)

@@ -74,7 +74,8 @@ internal sealed record Backlog(
         var (name, _) = subscription;
         var filter = subscription.Filter;
         var types = filter?.Types is { } named ? book.Model.Codec.Versions.Expand(named.ToHashSet(StringComparer.Ordinal)) : null;
-        return new(NameOfSubscription(name), $"Subscription '{name}'", (events, _) => new(events.Count(Gets)), LookAsync)
+        var label = $"Subscription '{name}'{(filter?.Tenant is { } tenant ? $" of tenant '{tenant}'" : "")}";
+        return new(NameOfSubscription(name), label, (events, _) => new(events.Count(Gets)), LookAsync)
         {
             SpansPartitions = true,
         };
@@ -88,7 +89,8 @@ internal sealed record Backlog(
         {
             if (await book.Running.Registry.FindSubscriptionAsync(name, token).ConfigureAwait(false) is not { } now)
                 return (new(long.MaxValue), null);
-            return (now.NextIn(partition) ?? new(long.MaxValue), now.State.Members.Count == 0 ? "has no subscriber" : null);
+            var halt = now.State.Members.Count == 0 ? $"has no subscriber (start one, or run 'daybook subscriptions retire {name}')" : null;
+            return (now.NextIn(partition) ?? new(long.MaxValue), halt);
         }
     }
 }

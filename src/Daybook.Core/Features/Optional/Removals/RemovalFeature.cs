@@ -26,10 +26,12 @@ internal sealed class RemovalFeature : BookFeature, IHasQueries
             new ParkedConsumers(book), new ParkedNotes(book), new StoredLetters(book), new QueuedTimers(host),
             parts.Services.Add(new RemovedWarnings(book)), new OutsideCopies(book));
         var worker = parts.Services.Add(new RemovalWorker(host, parts));
-        parts.Places.Add(new ReadModelPlace(host, book.Running, new RefoldJob(host, book.Running, parts.Jobs, worker.Wake)));
+        var refolds = new RefoldJob(host, book.Running, parts.Jobs, worker.Wake);
+        parts.Places.Add(new ReadModelPlace(host, book.Running, refolds));
         parts.Services.Add<IRebuildComparison>(new RebuildComparison(book));
         parts.Owned.Add(_ => worker.Owned());
         book.Findings.Report("removals", () => worker.Trouble);
+        book.Findings.Report("read models", () => refolds.Trouble);
     }
 }
 

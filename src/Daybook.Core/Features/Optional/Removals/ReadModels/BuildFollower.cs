@@ -180,7 +180,7 @@ internal sealed class BuildFollower(HostedBuild build, RemovalRegister register,
         if (await gaps.AnyInAsync(progress, RefoldCheck.CategoriesOf(refold, Impact), cancellationToken).ConfigureAwait(false))
         {
             _usesFallback = false;
-            Block(refold == usual ? RefoldErrors.LacksEvents(Id, Changes) : null);
+            Block(refold == usual ? RefoldErrors.LacksEvents(Id, Changes, refold) : null);
             return;
         }
         if (await refold.FindObstacleAsync(cancellationToken).ConfigureAwait(false) is { } why)

@@ -62,7 +62,7 @@ internal sealed class RefoldCheck(RemovalHost host, RefoldJob job, PartitionId p
         var refold = writer.NewRefold();
         if (await _gaps.FirstAsync(partition, CategoriesOf(refold, impact), cancellationToken).ConfigureAwait(false) is { } gap
             && await MayHavePassedAsync(writer, gap, cancellationToken).ConfigureAwait(false))
-            findings.Blocks(RefoldErrors.LacksEvents(id, refolded));
+            findings.Blocks(RefoldErrors.LacksEvents(id, refolded, refold));
         if (AsksSink(RefoldRound.IsShared(build)))
             await TryAsync(CheckTablesAsync).ConfigureAwait(false);
 

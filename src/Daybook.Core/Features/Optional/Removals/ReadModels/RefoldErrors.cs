@@ -21,8 +21,9 @@ internal static class RefoldErrors
             "[Projection] attribute.";
     }
 
-    public static string LacksEvents(ProjectionId projection, IEnumerable<string> changes) => CannotRefold(projection, changes,
-        "events have expired or were truncated, and it would lose what they have contributed");
+    public static string LacksEvents(ProjectionId projection, IEnumerable<string> changes, Refold refold) => CannotRefold(
+        projection, changes, "events have expired or were truncated, and it would lose what they have contributed",
+        refold.NeedsAllEvents ? "" : "If it needs no events of the categories that expire, declare its Categories. ");
 
     public static string NoRefoldWriter(ProjectionId projection, IEnumerable<string> changes) => CannotRefold(projection, changes,
         "its sink does not support that", $"Implement {nameof(IRefoldWriter)} in the sink's writer. ");

@@ -55,6 +55,13 @@ internal sealed class RefoldJob
     /// <summary>As of the last round.</summary>
     public IReadOnlyList<BuildFollower> Followers => _followers;
 
+    /// <summary>Names a read model that cannot be read until an operator acts; null if there is none.</summary>
+    public string? Trouble => _followers.Select(each => each.Build)
+        .Select(build => build.Context.Missed.GetValueOrDefault(build.Name) is { Obstacle: not null } missed
+            ? $"are not all readable. {missed.Describe(build.Writer.Projection)}"
+            : null)
+        .FirstOrDefault(trouble => trouble is not null);
+
     public RemovalBurst Burst { get; }
 
     public SearchedLedgers Searched { get; } = new();
