@@ -1,4 +1,3 @@
-using Daybook.Core.Features;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -126,8 +125,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(CommandFactory<TBody, TCo
     {
         if (error is HttpProblemException or DaybookException || Receipts.PrivacyOf(typeof(TBody)) != RequestPrivacy.Marked)
             return null;
-        var texts = JsonTexts.In(body.Bytes.Span, withNumbers: true);
-        MaskedErrors.Note(error, text => JsonTexts.Redact(text, texts));
+        MaskedErrors.Note(error, CommandGateway.MaskOf(body.Bytes.Span));
         return MaskedErrors.MaskOf(error) is null ? null : MaskedErrors.Of(error);
     }
 

@@ -1,5 +1,5 @@
 using Daybook.AspNetCore;
-using Daybook.Core.Model;
+using Daybook.Core.Operations;
 using Microsoft.AspNetCore.Http;
 
 namespace Daybook.Dashboard.Tenants;
@@ -16,10 +16,10 @@ internal sealed class TenantLimit
     /// <returns>Null for a request about the whole book.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the header cannot name a tenant.</exception>
     public static TenantLimit? Of(HttpRequest request) =>
-        request.Headers[Header].ToString() is { Length: > 0 } name ? new TenantLimit(TenantScope.Named(name).Tenant!) : null;
+        request.Headers[Header].ToString() is { Length: > 0 } name ? new TenantLimit(TenantNames.Checked(name)) : null;
 
     /// <summary>The tenant in a stored name; null for none.</summary>
-    public static string? TenantOf(string? stream) => string.IsNullOrEmpty(stream) ? null : TenantScope.Of(new StreamId(stream)).Tenant;
+    public static string? TenantOf(string? stream) => string.IsNullOrEmpty(stream) ? null : TenantNames.In(new StreamId(stream));
 
     /// <summary>Refuses a limited request to an endpoint without <see cref="TenantAware"/>.</summary>
     public static ValueTask<object?> FilterAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next) =>

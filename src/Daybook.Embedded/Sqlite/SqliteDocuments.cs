@@ -116,7 +116,7 @@ internal sealed class SqliteDocuments<TDocument>
     }
 
     internal Refold NewRefold(DocumentReplacer<TDocument> replace) =>
-        new DocumentRefold<TDocument>(_projection, _code, _form, replace) { NewShelf = () => new(new SqliteShelf(_options), _form) };
+        new DocumentRefold<TDocument>(_projection, _code, _form, replace) { NewShelf = () => new SqliteShelf(_options) };
 
     /// <summary>Writes the documents of a range that differ from the stored ones, and deletes the others.</summary>
     internal void Replace(SqliteSession session, DocumentRange<TDocument> range)

@@ -13,7 +13,7 @@ public sealed partial class BrowsingTests
 {
     private const string Address = "ann@example.org";
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Open_pages_drop_what_somebody_else_redacts_or_deletes()
     {
         var browser = await shared.BlankAsync();
@@ -50,7 +50,7 @@ public sealed partial class BrowsingTests
         }
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Personal_detail_has_a_button_and_leaves_open_pages_when_it_is_forgotten()
     {
         var browser = await shared.BlankAsync();
@@ -74,7 +74,7 @@ public sealed partial class BrowsingTests
         await Expect(stream.Locator("main")).Not.ToContainTextAsync(Address);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Deleted_aggregate_and_the_rejections_that_named_it_say_what_happened()
     {
         const string Removed = "Its reason was removed with a deleted aggregate.";

@@ -8,7 +8,7 @@ namespace Daybook.Dashboard.Tests.Browsing;
 /// <summary>Long and busy streams.</summary>
 public sealed partial class BrowsingTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Open_stream_gets_every_event_of_a_burst_or_marks_the_rest()
     {
         var browser = await shared.BlankAsync();
@@ -31,7 +31,7 @@ public sealed partial class BrowsingTests
         await Expect(page.Locator(".events li")).ToHaveCountAsync(252);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Any_version_or_date_of_a_long_stream_is_one_step_away()
     {
         var browser = await shared.BlankAsync();

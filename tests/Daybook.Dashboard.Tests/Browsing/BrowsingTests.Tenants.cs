@@ -9,7 +9,7 @@ public sealed partial class BrowsingTests
 {
     private const string OfSouth = "belongs to tenant south, but the dashboard is limited to tenant north.";
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Parked_card_of_another_tenant_cannot_be_skipped_and_its_link_asks_for_a_switch()
     {
         var browser = await shared.BlankAsync();

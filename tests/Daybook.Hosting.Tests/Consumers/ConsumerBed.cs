@@ -86,8 +86,18 @@ internal sealed class ConsumerBed(Subject subject, Action<DaybookBuilder>? confi
 
     private static string TextIn(string json) => Regex.Match(json, "(?i)\"text\":\"([^\"]*)").Groups[1].Value;
 
-    private Task UntilAsync(Func<bool> condition, string what) =>
-        Wait.UntilAsync(() => _consuming.IsFaulted ? throw _consuming.Exception : condition(), what, Wait.Limit);
+    private async Task UntilAsync(Func<bool> condition, string what)
+    {
+        try
+        {
+            await Wait.UntilAsync(() => _consuming.IsFaulted ? throw _consuming.Exception : condition(), what, Wait.Limit);
+        }
+        catch (TimeoutException e)
+        {
+            var busy = Book.Jobs.Status().Where(job => job.State != Jobs.JobState.Idle);
+            throw new TimeoutException(string.Join('\n', [e.Message, .. Book.Projections.Status, .. busy, .. Log.Lines]), e);
+        }
+    }
 
     private async Task StopAsync()
     {

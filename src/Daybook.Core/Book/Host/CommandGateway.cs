@@ -98,6 +98,13 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
         RequestHash = HashMix.Mix(HashMix.Chain(new CommandFingerprint.For<TBody>().Of(body), HashMix.Text(origin))) | (1UL << 63),
     };
 
+    /// <summary>Masks all texts and long numbers of a JSON value in a text.</summary>
+    public static Func<string, string> MaskOf(ReadOnlySpan<byte> json)
+    {
+        var values = JsonTexts.In(json, withNumbers: true);
+        return text => JsonTexts.Redact(text, values);
+    }
+
     /// <inheritdoc cref="PersonalContent.MayBeIn"/>
     public static bool MayHoldPersonalData(Type type, bool onlyMarks = false)
     {

@@ -86,7 +86,7 @@ public sealed class DocumentRefold<TDocument>(
     internal bool IsInMemory { get; init; }
 
     /// <summary>Creates the storage for documents that do not fit into memory; null to fold them in ranges.</summary>
-    internal Func<DocumentShelf<TDocument>>? NewShelf { get; init; }
+    internal Func<IShelfStore>? NewShelf { get; init; }
 
     private DocumentRange<TDocument> Range => new(_from, _before, _documents) { Keys = _keys };
 
@@ -108,7 +108,7 @@ public sealed class DocumentRefold<TDocument>(
     void IScanRefold.Drop()
     {
         _documents = [];
-        _shelf?.Dispose();
+        _shelf?.Close();
         _shelf = null;
     }
 
@@ -241,7 +241,7 @@ public sealed class DocumentRefold<TDocument>(
     private void MakeRoom()
     {
         if (NewShelf is not null)
-            (_shelf ??= NewShelf()).Take(_documents);
+            (_shelf ??= new(NewShelf(), form)).Take(_documents);
         else if (!_fold.HasLookups || Fallback is not null)
             Halve();
     }

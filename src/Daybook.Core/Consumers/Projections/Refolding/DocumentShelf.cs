@@ -2,21 +2,8 @@ using System.Buffers;
 
 namespace Daybook.Projections;
 
-/// <summary>Temporary storage for JSON by key. Keys are in <see cref="CodePointOrder"/>. Not thread-safe.</summary>
-internal interface IShelfStore : IDisposable
-{
-    byte[]? Read(string key);
-
-    void Write(string key, ReadOnlySpan<byte> json);
-
-    void Delete(string key);
-
-    /// <summary>Returns the entries from a key on. Nothing else may be called until the enumeration has ended.</summary>
-    IEnumerable<(string Key, byte[] Json)> ReadFrom(string key);
-}
-
 /// <summary>Holds the documents of a refold that do not fit into memory, so that one scan of the journals is enough.</summary>
-internal sealed class DocumentShelf<TDocument>(IShelfStore store, DocumentForm<TDocument> form) : IDisposable
+internal sealed class DocumentShelf<TDocument>(IShelfStore store, DocumentForm<TDocument> form)
     where TDocument : class
 {
     /// <summary>A range ends when it has reached either limit.</summary>
@@ -61,5 +48,5 @@ internal sealed class DocumentShelf<TDocument>(IShelfStore store, DocumentForm<T
         return new(first, null, documents);
     }
 
-    public void Dispose() => store.Dispose();
+    public void Close() => store.Dispose();
 }
