@@ -1,5 +1,6 @@
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
+using Daybook.Subjects;
 
 namespace Daybook.Core.Tests.Subjects;
 

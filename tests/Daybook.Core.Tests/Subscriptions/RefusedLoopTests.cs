@@ -58,7 +58,8 @@ public sealed class RefusedLoopTests
         await shared.Owner.Streams.SubscribeAsync("mails").Select(each => each.Recorded).Take(3).ToListAsync();
         var records = shared.Owner.Storage.Value!.Coordinator;
         var left = (await records.ReadAsync($"{BookKeys.Subscriptions}/mails"))!;
-        await records.UpdateAsync(left.Key, SubscriptionState.Parse(left).With(new("killed", 1, [0])).ToBytes(), left.Version);
+        var killed = new SubscriptionMember("killed", Beat: 1, Partitions: [0]);
+        await records.UpdateAsync(left.Key, SubscriptionState.Parse(left).With(killed).ToBytes(), left.Version);
 
         var refusal = await Assert.ThrowsAsync<DaybookException>(() => shared.Owner.Streams.SubscribeAsync("post").FirstAsync().AsTask());
 
