@@ -26,6 +26,12 @@ public sealed class ConsumerContractTests
             Secret, await AfterRemovalAsync(bed, "north", () => bed.Book.Admin.DeleteTenantAsync("north", PastHeld(bed)).AsTask()));
     }
 
+    /// <summary>A busy thread pool delays the end of a run, for which another partition may be waiting.</summary>
+    [Fact, Soak]
+    public Task Ordered_reaction_continues_after_many_concurrent_deletions() => Parallel.ForAsync(
+        0, Tier.Size(48, 1200), new ParallelOptions { MaxDegreeOfParallelism = 24 },
+        async (_, _) => await No_event_of_a_tenant_arrives_after_its_deletion("ordered reaction"));
+
     [Theory, MemberData(nameof(All))]
     public async Task No_event_of_an_aggregate_arrives_after_its_deletion(string subject)
     {

@@ -80,7 +80,9 @@ internal class EffectBatches : FeedBatches
 
     public override async Task RunAsync(Func<CancellationToken, Task> steps, CancellationToken stop)
     {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        // Never disposed: that would drop the callbacks of an interruption that have not run yet, such as those of other partitions' turns.
+        var ending = new CancellationTokenSource();
+        using var link = stop.UnsafeRegister(static source => ((CancellationTokenSource)source!).Cancel(), ending);
         Setup.Ending = ending.Token;
         if (Run.Effect.InOrder && Journals is not null)
             Turns = Run.Effect.Turns[Feed.Partition] = new EffectTurns(Run, Journals);
