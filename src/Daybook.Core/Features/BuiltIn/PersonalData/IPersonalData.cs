@@ -24,7 +24,7 @@ public interface IPersonalData
     /// or some of its data cannot be removed. Nothing has changed then. After a transient error, call it again.</exception>
     ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default);
 
-    /// <inheritdoc cref="ForgetAsync(StreamId, CancellationToken)"/>
+    /// <inheritdoc cref="ForgetAsync(StreamId, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="subject">The subject as events name it.</param>
     /// <param name="options">Whether to proceed past data that cannot be removed, and for a subject about whom the book has none.</param>
     /// <param name="cancellationToken">Stops waiting. The key may still be erased.</param>

@@ -19,7 +19,7 @@ public static class DeletionExtensions
         this BookAdmin admin, IEnumerable<StreamId> streams, CancellationToken cancellationToken = default) =>
         admin.PreviewAggregateDeletionAsync(streams, new RemovalOptions(), cancellationToken);
 
-    /// <inheritdoc cref="PreviewAggregateDeletionAsync(BookAdmin, IEnumerable{StreamId}, CancellationToken)"/>
+    /// <inheritdoc cref="PreviewAggregateDeletionAsync(BookAdmin, IEnumerable{StreamId}, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="streams">The streams of the aggregates.</param>
     /// <param name="options">The options of the deletion.</param>
@@ -50,7 +50,7 @@ public static class DeletionExtensions
         this BookAdmin admin, IEnumerable<StreamId> streams, CancellationToken cancellationToken = default) =>
         admin.DeleteAggregatesAsync(streams, new RemovalOptions(), cancellationToken);
 
-    /// <inheritdoc cref="DeleteAggregatesAsync(BookAdmin, IEnumerable{StreamId}, CancellationToken)"/>
+    /// <inheritdoc cref="DeleteAggregatesAsync(BookAdmin, IEnumerable{StreamId}, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="streams">The streams of the aggregates.</param>
     /// <param name="options">Whether to proceed past stopped consumers and unreachable read models.</param>

@@ -64,7 +64,8 @@ public static class TenantAdminExtensions
         this BookAdmin admin, string tenant, IProgress<TenantStatus>? progress = null, CancellationToken cancellationToken = default) =>
         await admin.DeleteTenantAsync(tenant, new RemovalOptions(), progress, cancellationToken).ConfigureAwait(false);
 
-    /// <inheritdoc cref="DeleteTenantAsync(BookAdmin, string, IProgress{TenantStatus}?, CancellationToken)"/>
+    /// <inheritdoc cref="DeleteTenantAsync(BookAdmin, string, IProgress{TenantStatus}?, CancellationToken)"
+    ///     path="/*[not(self::param or self::returns)]"/>
     /// <param name="admin">The administration of the book.</param>
     /// <param name="tenant">The tenant's name.</param>
     /// <param name="options">Whether to proceed past stopped consumers and unreachable read models.</param>
