@@ -72,6 +72,9 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
     /// same.</summary>
     internal long Connections => _session.Connections;
 
+    /// <inheritdoc cref="SessionClock.CommittedAt"/>
+    internal long? CommittedAt => _session.Clock.CommittedAt;
+
     /// <summary>What the session is resumed with, elsewhere too.</summary>
     internal SessionIdentity Identity => _session.Identity;
 

@@ -49,6 +49,23 @@ public interface ICoordinator
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Like <see cref="AcquireAsync"/>, but <see cref="RevokeAsync"/> can take the lease long before its session expires. In return, it is
+    /// valid for only a short time after each renewal. Default: an ordinary lease.
+    /// </summary>
+    /// <inheritdoc cref="AcquireAsync" path="/param"/>
+    ValueTask<ILease> AcquireRevocableAsync(string name, CancellationToken cancellationToken = default) =>
+        AcquireAsync(name, cancellationToken);
+
+    /// <summary>
+    /// Frees revocable leases whose holders do not respond through the coordinator. It first waits until they can no longer be valid. A
+    /// holder that responds keeps its leases, and so does the holder of an ordinary lease.
+    /// </summary>
+    /// <param name="names">The leases.</param>
+    /// <param name="cancellationToken">Stops waiting. Some of the leases may have been freed.</param>
+    /// <returns>False if one of them is still with the same holder. Default: false.</returns>
+    ValueTask<bool> RevokeAsync(IReadOnlyList<string> names, CancellationToken cancellationToken = default) => new(false);
+
     /// <summary>Returns the name of the process that holds a lease. Use it for messages and health checks, never for decisions.</summary>
     /// <returns>Null when no process holds it, or when the provider does not know. Default: null.</returns>
     ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default) => new((string?)null);

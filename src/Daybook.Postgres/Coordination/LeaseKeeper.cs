@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Coordination;
 using Daybook.Diagnostics;
 using Daybook.Postgres.Store;
@@ -25,6 +26,10 @@ internal sealed class LeaseKeeper : ITestifyingSession, IAsyncDisposable
     private readonly ConditionLog _failing;
     private readonly Signal _roundEnded;
     private readonly Task _running;
+
+    /// <summary>The names that were ever asked for as revocable. They stay so for all callers, which is safe.</summary>
+    private readonly ConcurrentDictionary<string, bool> _revocable = new();
+
     private Promise<bool> _wake;
     private long _started;
     private long _ended;
@@ -38,7 +43,7 @@ internal sealed class LeaseKeeper : ITestifyingSession, IAsyncDisposable
     internal LeaseKeeper(StoreDatabase database)
     {
         (_database, _options, _table) = (database, database.Options, new LeaseTable(database));
-        _leases = new LocalLeases(row => new PostgresLease(row.Name, row.Epoch, _options, ReleaseAsync));
+        _leases = new LocalLeases(NewLease);
         (_watch, _failing) = (new SessionWatch(_options.Time), new ConditionLog(_options.Time));
         (_roundEnded, _wake) = (new Signal(_options.Scheduler), new Promise<bool>(_options.Scheduler));
         database.Guard.Add(this);
@@ -64,9 +69,11 @@ internal sealed class LeaseKeeper : ITestifyingSession, IAsyncDisposable
     public void NoteShutdown() => _validAtShutdown ??= _leases.Valid();
 
     /// <exception cref="DaybookException">The server has been unavailable for a lease time, or cannot be used.</exception>
-    internal async Task<ILease> AcquireAsync(string name, CancellationToken cancellationToken)
+    internal async Task<ILease> AcquireAsync(string name, bool isRevocable, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (isRevocable)
+            _revocable[name] = true;
         var grant = new Promise<ILease>(_options.Scheduler);
         _leases.Enqueue(name, grant);
         if (_closed)
@@ -76,6 +83,15 @@ internal sealed class LeaseKeeper : ITestifyingSession, IAsyncDisposable
         using var cancelling = cancellationToken.UnsafeRegister(
             static (grant, token) => ((Promise<ILease>)grant!).TrySetException(new OperationCanceledException(token)), grant);
         return await grant.Task.ConfigureAwait(false);
+    }
+
+    /// <summary>It renews more often meanwhile, because the other process probably challenges this one too.</summary>
+    internal async Task<bool> RevokeAsync(string[] names, CancellationToken cancellationToken)
+    {
+        var isFree = await new LeaseRevocation(_database).RunAsync(names, Wake, cancellationToken).ConfigureAwait(false);
+        if (isFree)
+            Wake();
+        return isFree;
     }
 
     public async ValueTask DisposeAsync()
@@ -96,6 +112,25 @@ internal sealed class LeaseKeeper : ITestifyingSession, IAsyncDisposable
         Wake();
         await _roundEnded.WaitForAsync(() => Interlocked.Read(ref _ended) > before || _failing.IsActive).ConfigureAwait(false);
     }
+
+    private PostgresLease NewLease(LeaseRow row)
+    {
+        var lease = new PostgresLease(row.Name, row.Epoch, _options, ReleaseAsync);
+        return _revocable.ContainsKey(row.Name) ? lease.MakeRevocable(JoinRoundAsync) : lease;
+    }
+
+    /// <summary>Waits for the round in flight, or starts one. After a failure, the next round keeps its time.</summary>
+    private Task JoinRoundAsync()
+    {
+        var ended = Interlocked.Read(ref _ended);
+        if (ended == Interlocked.Read(ref _started) && !_failing.IsActive)
+            Wake();
+        return _roundEnded.WaitForAsync(() => Interlocked.Read(ref _ended) > ended || _closed).AsTask();
+    }
+
+    /// <summary>Adds the marks of the revocable leases among some names.</summary>
+    private string[] WithMarks(string[] names, IEnumerable<string> marked) =>
+        [.. names, .. marked.Where(_revocable.ContainsKey).Select(name => LeaseRevocation.MarkOf(Id, name))];
 
     private void Wake() => Volatile.Read(ref _wake).TrySetResult(true);
 
@@ -165,11 +200,12 @@ internal sealed class LeaseKeeper : ITestifyingSession, IAsyncDisposable
     {
         using var limit = new CancellationTokenSource(_options.LeaseTime, _options.Time); // a later response would be of no use
         var sentAt = _options.Time.GetTimestamp();
-        var rows = await _table.RenewAsync(held, wanted, _watch.Expired, limit.Token).ConfigureAwait(false);
+        var rows = await _table.RenewAsync(WithMarks(held, held.Concat(wanted)), WithMarks(wanted, wanted), _watch.Expired, limit.Token)
+            .ConfigureAwait(false);
         var own = Array.FindAll(rows, row => row.Holder.Id == _table.Session);
         _watch.Observe(rows.Except(own).Select(row => row.Holder));
         if (_leases.Confirm(own, sentAt) is > 0 and var lost)
-            _database.Logger.LeasesLost(lost, _options.LeaseTime);
+            _database.Logger.LeasesLost(lost);
         var isSettled = true;
         if (own.Any(row => wanted.Contains(row.Name)))
             _database.Guard.DoubtIfWritten(); // a partition may be taken again, on data that was put back without a trace

@@ -37,7 +37,7 @@ internal sealed class LocalLeases(Func<LeaseRow, PostgresLease> create)
     internal string[] Valid()
     {
         lock (_mutex)
-            return [.. _held.Values.Where(lease => lease.IsValid).Select(lease => lease.Name)];
+            return [.. _held.Values.Where(lease => (lease.Revocable ?? lease).IsValid).Select(lease => lease.Name)];
     }
 
     /// <summary>What the next renewal keeps, and what it asks for.</summary>
@@ -78,7 +78,7 @@ internal sealed class LocalLeases(Func<LeaseRow, PostgresLease> create)
         lease.Renewed(sentAt);
         lock (_mutex)
         {
-            var isGranted = _waiting.Exists(waiter => waiter.Name == row.Name && waiter.Grant.TrySetResult(lease));
+            var isGranted = _waiting.Exists(waiter => waiter.Name == row.Name && waiter.Grant.TrySetResult(lease.Revocable ?? lease));
             if (isGranted)
                 _held.Add(row.Name, lease);
             _hasOwned |= isGranted && IsOfPartition(row.Name);

@@ -67,7 +67,23 @@ public sealed class PostgresCoordinator
     public async ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default)
     {
         CoordinationKey.Check(name);
-        return await _leases.AcquireAsync(name, cancellationToken).ConfigureAwait(false);
+        return await _leases.AcquireAsync(name, isRevocable: false, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<ILease> AcquireRevocableAsync(string name, CancellationToken cancellationToken = default)
+    {
+        CoordinationKey.Check(name);
+        return await _leases.AcquireAsync(name, isRevocable: true, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<bool> RevokeAsync(IReadOnlyList<string> names, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(names);
+        foreach (var name in names)
+            CoordinationKey.Check(name);
+        return await _leases.RevokeAsync([.. names], cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

@@ -14,6 +14,12 @@ internal sealed class PostgresLease(string name, Epoch epoch, PostgresOptions op
     private readonly CancellationTokenSource _lost = new();
     private long _validUntil = long.MinValue;
 
+    /// <summary>The timestamp at which its last renewal was sent.</summary>
+    internal long RenewedAt => Volatile.Read(ref _validUntil) - _validFor;
+
+    /// <summary>What its holder gets if it is revocable; otherwise null.</summary>
+    internal ILease? Revocable { get; private set; }
+
     public string Name => name;
 
     public Epoch Epoch => epoch;
@@ -24,6 +30,14 @@ internal sealed class PostgresLease(string name, Epoch epoch, PostgresOptions op
 
     /// <param name="sentAt">The timestamp at which the renewal was sent.</param>
     internal void Renewed(long sentAt) => Volatile.Write(ref _validUntil, sentAt + _validFor);
+
+    /// <summary>Sets <see cref="Revocable"/>.</summary>
+    /// <param name="renew">Waits for a round of the session.</param>
+    internal PostgresLease MakeRevocable(Func<Task> renew)
+    {
+        Revocable = new Short(this, options, renew);
+        return this;
+    }
 
     /// <summary>The lease is invalid when this returns. The callbacks of <see cref="Lost"/> run in the background.</summary>
     [Unsupervised("It only tells the holder of the lease.")]
@@ -36,4 +50,14 @@ internal sealed class PostgresLease(string name, Epoch epoch, PostgresOptions op
     }
 
     private async Task LoseAsync() => await options.Scheduler.CancelAsync(_lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private sealed class Short(PostgresLease held, PostgresOptions options, Func<Task> renew)
+        : ReadLease(held, LeaseRevocation.DurationFor(options.LeaseTime), options.Time)
+    {
+        private readonly PostgresLease _held = held;
+
+        protected override long? RenewedAt => _held.RenewedAt;
+
+        protected override Task RenewAsync() => renew();
+    }
 }

@@ -24,8 +24,8 @@ internal static partial class StoreLog
     [LoggerMessage(1425, LogLevel.Information, "Leases can be renewed again after {Duration}")]
     internal static partial void LeasesAvailable(this ILogger logger, TimeSpan duration);
 
-    [LoggerMessage(1426, LogLevel.Warning, "This process has lost {Count} leases, because it could not renew them within {LeaseTime}")]
-    internal static partial void LeasesLost(this ILogger logger, int count, TimeSpan leaseTime);
+    [LoggerMessage(1426, LogLevel.Warning, "This process has lost {Count} leases, because it could not renew them in time")]
+    internal static partial void LeasesLost(this ILogger logger, int count);
 
     [LoggerMessage(1427, LogLevel.Warning,
         "The {Database} has the encoding {Encoding}: {Consequence}. Dump it, and restore it into a database with the encoding UTF8")]

@@ -21,6 +21,32 @@ public abstract partial class CoordinatorCompliance
         Expect.True(second.Epoch > first.Epoch);
     }
 
+    /// <summary>Checks that a revocation never frees an ordinary lease.</summary>
+    public async Task F4_revocation_spares_an_ordinary_lease()
+    {
+        var coordinator = await OpenCoordinatorAsync();
+        await using var lease = await coordinator.AcquireAsync("partitions/1");
+        Expect.True(!await coordinator.RevokeAsync(["partitions/1"]));
+        Expect.True(await lease.ConfirmAsync());
+    }
+
+    /// <summary>Checks that a revocation spares a holder that responds. A busy machine may miss one, and its lease must then be invalid.
+    /// </summary>
+    public async Task F4_revocation_spares_a_holder_that_responds()
+    {
+        var coordinator = await OpenCoordinatorAsync();
+        var isSpared = false;
+        for (var attempt = 0; attempt < 5 && !isSpared; attempt++)
+        {
+            await using var lease = await Expect.SoonAsync(coordinator.AcquireRevocableAsync("partitions/1").AsTask());
+            var isFree = await coordinator.RevokeAsync(["partitions/1"]);
+            var isConfirmed = await lease.ConfirmAsync();
+            Expect.True(!(isFree && isConfirmed));
+            isSpared = isConfirmed;
+        }
+        Expect.True(isSpared);
+    }
+
     /// <summary>Checks that disposing an already released lock again has no effect on the caller that now holds the lock.</summary>
     public async Task F6_second_disposal_does_not_take_the_lease_from_the_next_holder()
     {

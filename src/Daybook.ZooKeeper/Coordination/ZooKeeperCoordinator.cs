@@ -25,6 +25,7 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordLi
     private readonly RecordStore _store;
     private readonly RecordWriter _writer;
     private readonly ZooKeeperLeases _leases;
+    private readonly RevocableLeases _revocable;
     private volatile byte[] _process = Encoding.UTF8.GetBytes(RunningProcess.Here.Label);
 
     private ZooKeeperCoordinator(SessionKeeper sessions, string root)
@@ -33,6 +34,7 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordLi
         _store = new RecordStore(new RecordPaths($"{(root == "/" ? "" : root)}/records"));
         _writer = new RecordWriter(sessions, _store);
         _leases = new ZooKeeperLeases(sessions, root);
+        _revocable = new RevocableLeases(_leases);
     }
 
     TimeSpan? IProcessList.LeaseTime => SessionTimeout;
@@ -115,21 +117,23 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordLi
     }
 
     /// <inheritdoc/>
-    public async ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default)
+    public ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default) =>
+        AcquireAsync(name, isRevocable: false, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<ILease> AcquireRevocableAsync(string name, CancellationToken cancellationToken = default) =>
+        AcquireAsync(name, isRevocable: true, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<bool> RevokeAsync(IReadOnlyList<string> names, CancellationToken cancellationToken = default)
     {
-        CoordinationKey.Check(name);
-        try
-        {
-            return await _leases.AcquireAsync(name, _process, cancellationToken: cancellationToken).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException e)
-        {
-            throw CoordinatorErrors.Of(e, $"lease '{name}'");
-        }
-        catch (ObjectDisposedException e)
-        {
-            throw CoordinatorErrors.Closed(e);
-        }
+        ArgumentNullException.ThrowIfNull(names);
+        foreach (var name in names)
+            CoordinationKey.Check(name);
+        var results = await Task.WhenAll(names.Select(name =>
+            OnSessionAsync($"lease '{name}'", client => _revocable.RevokeAsync(client, name, cancellationToken), cancellationToken)))
+            .ConfigureAwait(false);
+        return !results.Contains(false);
     }
 
     /// <inheritdoc/>
@@ -171,6 +175,25 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IRecordLi
             : options;
 
     private static RunningProcess ProcessOf(byte[] payload) => RunningProcess.Parse(Encoding.UTF8.GetString(payload));
+
+    private async ValueTask<ILease> AcquireAsync(string name, bool isRevocable, CancellationToken cancellationToken)
+    {
+        CoordinationKey.Check(name);
+        try
+        {
+            return isRevocable
+                ? await _revocable.AcquireAsync(name, _process, cancellationToken).ConfigureAwait(false)
+                : await _leases.AcquireAsync(name, _process, cancellationToken: cancellationToken).ConfigureAwait(false);
+        }
+        catch (ZooKeeperException e)
+        {
+            throw CoordinatorErrors.Of(e, $"lease '{name}'");
+        }
+        catch (ObjectDisposedException e)
+        {
+            throw CoordinatorErrors.Closed(e);
+        }
+    }
 
     private StoredRecord Checked(string key, ReadOnlyMemory<byte> value)
     {

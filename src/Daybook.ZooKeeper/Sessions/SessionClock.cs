@@ -10,6 +10,7 @@ internal sealed class SessionClock(TimeProvider time)
     private long _lastSent = time.GetTimestamp();
     private long _renewed;
     private long _timeoutTicks;
+    private long _committed;
 
     /// <summary>As the server granted it; zero before it did.</summary>
     public TimeSpan Timeout => new(Volatile.Read(ref _timeoutTicks));
@@ -36,6 +37,13 @@ internal sealed class SessionClock(TimeProvider time)
     /// <summary>Until when the session surely lives: the timeout, less a tenth for clocks that run apart,
     /// from when the last answered message was sent.</summary>
     public bool IsSurelyAlive => Volatile.Read(ref _renewed) is var renewed and not 0 && time.GetElapsedTime(renewed) < Timeout * 9 / 10;
+
+    /// <summary>When the last write was sent that the ensemble has committed; null before the first. Watches have reported all that was
+    /// committed before it.</summary>
+    public long? CommittedAt => Volatile.Read(ref _committed) is var sentAt and not 0 ? sentAt : null;
+
+    /// <summary>Sets <see cref="CommittedAt"/>.</summary>
+    public void Committed(long sentAt) => Volatile.Write(ref _committed, sentAt);
 
     /// <summary>A session was established or resumed.</summary>
     /// <param name="timeout">As the server granted it.</param>

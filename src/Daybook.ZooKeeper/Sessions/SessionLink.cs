@@ -133,6 +133,8 @@ internal sealed class SessionLink(Session session, Connection connection, HostRi
     {
         session.Seen(zxid);
         session.Clock.Renewed(request.SentAt);
+        if (error == ZooKeeperError.None && request.Operation is OpCode.Multi or OpCode.SetData or OpCode.Create2 or OpCode.Delete)
+            session.Clock.Committed(request.SentAt);
         try
         {
             request.Answer(error, ref reader);

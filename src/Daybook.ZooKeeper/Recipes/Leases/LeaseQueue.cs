@@ -15,12 +15,16 @@ namespace Daybook.ZooKeeper.Recipes;
 internal sealed class LeaseQueue(ZooKeeperClient client, string line, Guid attempt)
 {
     private const int Digits = 10;
+    private const string RevocableMark = "revocable-";
 
     /// <summary>Curator's <c>LeaderLatch</c>, kazoo's <c>Lock</c>, Curator's <c>InterProcessMutex</c>.
     /// The last node is the one that holders are known by.</summary>
     private static readonly string[] s_words = ["latch-", "__lock__", "lock-"];
 
-    private string Prefix => $"lease-{attempt:n}-";
+    /// <summary>Whether the names of the nodes tell others that they may revoke the lease.</summary>
+    public bool IsRevocable { get; init; }
+
+    private string Prefix => $"lease-{attempt:n}-{(IsRevocable ? RevocableMark : "")}";
 
     /// <summary>Takes the last place.</summary>
     /// <returns>The paths of its nodes, in the order of the line.</returns>
@@ -102,6 +106,9 @@ internal sealed class LeaseQueue(ZooKeeperClient client, string line, Guid attem
     /// <c>lease-GUID-NNNNNNNNNN</c>.</summary>
     public static Guid? AttemptOf(string name) =>
         name.Split('-') is ["lease", var attempt, ..] && Guid.TryParseExact(attempt, "n", out var parsed) ? parsed : null;
+
+    /// <summary>Whether a node belongs to a revocable lease.</summary>
+    public static bool MayRevoke(string name) => AttemptOf(name) is not null && name.Contains(RevocableMark, StringComparison.Ordinal);
 
     private static long NumberOf(string name) =>
         name.Length > Digits

@@ -58,6 +58,11 @@ public sealed class ZooKeeperLease : ILease
         && _client.Connections == Volatile.Read(ref _checkedConnection)
         && _client.IsSurelyAlive;
 
+    internal ZooKeeperClient Client => _client;
+
+    /// <summary>The node by which the holder is known.</summary>
+    internal string Node => _nodes[^1];
+
     /// <summary>Releases the lease, waiting at most 2 seconds for the server.</summary>
     /// <remarks>
     /// It is invalid immediately; its nodes are deleted if the server can be reached, and end with the session otherwise.

@@ -27,8 +27,12 @@ public sealed class ZooKeeperLeases(SessionKeeper sessions, string root)
     /// <param name="cancellationToken">Stops waiting and leaves the queue.</param>
     /// <exception cref="ZooKeeperException">No first session could be opened, or the session may not do this.</exception>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/> for a bad name.</exception>
-    public async Task<ZooKeeperLease> AcquireAsync(
-        string name, ReadOnlyMemory<byte> payload = default, Epoch above = default, CancellationToken cancellationToken = default)
+    public Task<ZooKeeperLease> AcquireAsync(
+        string name, ReadOnlyMemory<byte> payload = default, Epoch above = default, CancellationToken cancellationToken = default) =>
+        QueueForAsync(name, payload, above, isRevocable: false, cancellationToken);
+
+    internal async Task<ZooKeeperLease> QueueForAsync(
+        string name, ReadOnlyMemory<byte> payload, Epoch above, bool isRevocable, CancellationToken cancellationToken)
     {
         CoordinationKey.Check(name);
         CoordinationKey.CheckValue(name, payload);
@@ -43,7 +47,7 @@ public sealed class ZooKeeperLeases(SessionKeeper sessions, string root)
             {
                 continue;
             }
-            if (await AcquireOnAsync(client, name, payload, above, cancellationToken).ConfigureAwait(false) is { } lease)
+            if (await AcquireOnAsync(client, name, payload, above, isRevocable, cancellationToken).ConfigureAwait(false) is { } lease)
                 return lease;
         }
     }
@@ -91,10 +95,11 @@ public sealed class ZooKeeperLeases(SessionKeeper sessions, string root)
     /// <summary>Tries on one session.</summary>
     /// <returns>Null when the session ended, or somebody deleted the node.</returns>
     private async Task<ZooKeeperLease?> AcquireOnAsync(
-        ZooKeeperClient client, string name, ReadOnlyMemory<byte> payload, Epoch above, CancellationToken cancellationToken)
+        ZooKeeperClient client, string name, ReadOnlyMemory<byte> payload, Epoch above, bool isRevocable,
+        CancellationToken cancellationToken)
     {
         var attempt = sessions.Options.Scheduler.NewId();
-        var line = new LeaseQueue(client, LineOf(name), attempt);
+        var line = new LeaseQueue(client, LineOf(name), attempt) { IsRevocable = isRevocable };
         try
         {
             var nodes = await line.EnterAsync(payload, cancellationToken).ConfigureAwait(false);
