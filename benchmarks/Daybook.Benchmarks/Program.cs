@@ -85,6 +85,8 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["silo-group-transfer"] = new GroupGainScenario(),
     ["silo-read"] = new GrainReadScenario(),
     ["silo-restart"] = new RestartScenario(),
-    ["failover"] = new FailoverScenario(),
+    ["failover"] = new FailoverScenario(freezes: false),
+    ["failover-freeze"] = new FailoverScenario(freezes: true),
+    ["silo-pauses"] = new SiloPausesScenario(),
     ["move"] = new MoveScenario(),
 });

@@ -35,6 +35,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["spread-transfer"] = new Comparison("spread-transfer", PostgresSystem.SpreadTransfer, PostgresSystem.SqlTransfer) { WarmUp = 20 },
     ["grain-providers"] = new ProvidersScenario(),
     ["grain-state"] = ProvidersScenario.States,
-    ["replica-kill"] = new OwnerKillScenario(),
+    ["replica-kill"] = new OwnerKillScenario(freezes: false),
+    ["replica-freeze"] = new OwnerKillScenario(freezes: true),
     ["replica-idle"] = new IdleScenario(),
 });

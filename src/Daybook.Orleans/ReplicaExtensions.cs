@@ -109,7 +109,7 @@ public static class ReplicaExtensions
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DatabaseRelay>(provider, book.Scheduler));
             services.AddSingleton(provider =>
                 ActivatorUtilities.CreateInstance<ReplicaNetwork>(provider, book.Setup.Options.RequestTimeout, book.Scheduler));
-            services.AddSingleton<ClusterNetwork>(provider => provider.GetRequiredService<ReplicaNetwork>());
+            SiloExtensions.AddNetwork(services, provider => provider.GetRequiredService<ReplicaNetwork>());
             services.AddSingleton<IPostConfigureOptions<SiloConnectionOptions>>(
                 provider => provider.GetRequiredService<ReplicaConnections>());
             AddParticipant<LateJoin>(services, book);

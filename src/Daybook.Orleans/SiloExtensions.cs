@@ -86,11 +86,22 @@ public static class SiloExtensions
         book.Setup.AddServices((services, _) => AddTo(services, book));
     }
 
+    /// <summary>Registers the transport of a silo or replica that may own partitions.</summary>
+    internal static void AddNetwork(IServiceCollection services, Func<IServiceProvider, ClusterNetwork> create) => services
+        .AddSingleton<LostConnections>()
+        .AddSingleton<IPostConfigureOptions<SiloConnectionOptions>>(provider => provider.GetRequiredService<LostConnections>())
+        .AddSingleton(provider =>
+        {
+            var network = create(provider);
+            provider.GetRequiredService<LostConnections>().Ended += network.NoteLostConnection;
+            return network;
+        });
+
     private static void AddTo(IServiceCollection services, DaybookBuilder book)
     {
         SiloJobs.AddToBook(services);
         services.AddSingleton(provider => Create<SiloPartitions>(provider, book.Scheduler));
-        services.AddSingleton<ClusterNetwork>(provider => Create<SiloNetwork>(provider, book.Scheduler));
+        AddNetwork(services, provider => Create<SiloNetwork>(provider, book.Scheduler));
         services.AddGrainService<RouteService>();
         services.AddSingleton<BookSilos>();
         services.AddSingleton<IGrainPropertiesProvider, BookSiloMark>();

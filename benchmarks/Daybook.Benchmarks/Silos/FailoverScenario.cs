@@ -4,8 +4,9 @@ using Daybook.Benchmarks.Scenarios;
 
 namespace Daybook.Benchmarks.Silos;
 
-/// <summary>A silo killed under load: how long each of its partitions answers nothing, and when they are as fast as before.</summary>
-internal sealed class FailoverScenario : IScenario
+/// <summary>A silo fails under load: how long each of its partitions answers nothing, and when they are as fast as before.</summary>
+/// <param name="freezes">Whether the silo is frozen instead of killed, so that its connections stay open.</param>
+internal sealed class FailoverScenario(bool freezes) : IScenario
 {
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(5);
 
@@ -14,13 +15,14 @@ internal sealed class FailoverScenario : IScenario
         var clients = arguments.InFlight ?? 10 * arguments.Partitions;
         await using var bench = await SiloBench.StartAsync(arguments);
         var load = await PartitionLoad.OpenAsync(bench.Book, arguments.Partitions);
+        await bench.SharedAsync();
         using var end = new CancellationTokenSource();
         var running = load.RunAsync(clients, end.Token);
         await Task.Delay(TimeSpan.FromSeconds(Math.Max(5, arguments.Seconds)), CancellationToken.None); // compiles the code
         var steady = Stopwatch.GetTimestamp();
         await Task.Delay(TimeSpan.FromSeconds(arguments.Seconds), CancellationToken.None);
         var (lost, killed) = (SiloProgram.PartitionsOf(bench.Silos[0]), Stopwatch.GetTimestamp());
-        await bench.Silos[0].KillAsync();
+        await (freezes ? bench.Silos[0].PauseAsync() : bench.Silos[0].KillAsync());
         var takenOver = await TakenOverAsync(bench, lost);
         await Task.Delay(s_recovery, CancellationToken.None);
         await end.CancelAsync();
@@ -28,15 +30,13 @@ internal sealed class FailoverScenario : IScenario
 
         var before = load.PerSecond(lost, steady, killed);
         var stalls = lost.Select(partition => load.LongestStall(partition, killed, Stopwatch.GetTimestamp())).ToArray();
-        new Report("failover", arguments.Json).Add("clients", clients).Add("partitions", arguments.Partitions)
-            .Add("partitions_lost", lost.Length)
-            .Add("session_timeout_ms", SiloProgram.SessionTimeout.TotalMilliseconds).Add("stall_ms", stalls.Max())
-            .Add("beyond_session_timeout_ms", stalls.Max() - SiloProgram.SessionTimeout.TotalMilliseconds)
+        new Report(arguments.Scenario, arguments.Json).Add("clients", clients).Add("partitions", arguments.Partitions)
+            .Add("partitions_lost", lost.Length).Add("stall_ms", stalls.Max())
             .Add("after_takeover_ms", stalls.Max() - Stopwatch.GetElapsedTime(killed, takenOver).TotalMilliseconds)
             .Add("ops_per_s_before", before).Add("full_rate_after_ms", FullRateAfter(load, lost, killed, before)).Print();
     }
 
-    /// <summary>When the other silos own the partitions. ZooKeeper expires a session at its next tick, so this varies by 2 s.</summary>
+    /// <summary>When the other silos own the partitions.</summary>
     private static async Task<long> TakenOverAsync(SiloBench bench, int[] lost)
     {
         using var late = new CancellationTokenSource(3 * SiloProgram.SessionTimeout);

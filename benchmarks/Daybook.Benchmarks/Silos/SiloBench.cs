@@ -1,6 +1,7 @@
 using Daybook.Benchmarks.Measuring;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Orleans;
+using Daybook.Servers;
 using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Processes;
 using Daybook.Servers.ZooKeeper;
@@ -45,6 +46,10 @@ internal sealed class SiloBench : IAsyncDisposable
         await bench._client.StartAsync();
         return bench;
     }
+
+    /// <summary>Waits until the silos have shared the partitions out.</summary>
+    public Task SharedAsync() => Wait.UntilAsync(
+        () => Silos.TrueForAll(silo => SiloProgram.PartitionsOf(silo).Length > 0), "each silo owns partitions");
 
     /// <summary>Starts a silo more; it joins by itself.</summary>
     public ServerProcess AddSilo()

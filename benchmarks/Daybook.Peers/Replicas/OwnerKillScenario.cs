@@ -7,8 +7,9 @@ using Daybook.Servers;
 
 namespace Daybook.Peers.Replicas;
 
-/// <summary>The owner is killed under load: the time until a command that is sent afterwards succeeds on the other replica.</summary>
-internal sealed class OwnerKillScenario : IScenario
+/// <summary>The owner fails under load: the time until a command that is sent afterwards succeeds on the other replica.</summary>
+/// <param name="freezes">Whether the owner is frozen instead of killed, so that its connections stay open.</param>
+internal sealed class OwnerKillScenario(bool freezes) : IScenario
 {
     private const int Rounds = 5;
     private static readonly TimeSpan s_lease = new PostgresOptions().LeaseTime;
@@ -22,19 +23,18 @@ internal sealed class OwnerKillScenario : IScenario
             rounds.Add(await MeasureAsync(arguments, clients, TimeSpan.FromSeconds(arguments.Seconds) + (s_lease * round / 14)));
         var times = rounds.Select(round => round.Milliseconds).Order().ToArray();
         new Report(arguments.Scenario, arguments.Json).Add("system", PostgresSystem.Name).Add("in_flight", clients)
-            .Add("lease_ms", s_lease.TotalMilliseconds).Add("first_success_p50_ms", times[Rounds / 2])
-            .Add("first_success_max_ms", times[^1]).Add("beyond_lease_max_ms", times[^1] - s_lease.TotalMilliseconds)
+            .Add("first_success_p50_ms", times[Rounds / 2]).Add("first_success_max_ms", times[^1])
             .Add("failed", rounds.Sum(round => round.Failed)).Print();
     }
 
-    private static async Task<(double Milliseconds, long Failed)> MeasureAsync(BenchmarkArguments arguments, int clients, TimeSpan before)
+    private async Task<(double Milliseconds, long Failed)> MeasureAsync(BenchmarkArguments arguments, int clients, TimeSpan before)
     {
         await using var pair = await ReplicaPair.StartAsync(arguments, forwards: true);
         var deposit = CommandScenario.Operation(pair.Book, arguments.Accounts);
         var load = ClosedLoop.MeasureAsync(clients, (before + s_lease).TotalSeconds, deposit, IsFailure);
         await Task.Delay(before);
         var killed = Stopwatch.GetTimestamp();
-        await pair.Other.KillAsync();
+        await (freezes ? pair.Other.PauseAsync() : pair.Other.KillAsync());
         await Wait.UntilAsync(() => SucceedsAsync(deposit), "a command succeeded");
         var waited = Stopwatch.GetElapsedTime(killed);
         return (waited.TotalMilliseconds, (await load).Failed);

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Orleans.Partitions;
 
-/// <summary>Runs the <see cref="SiloPlacer"/> at every change of the members and once a second, and has it hand all partitions over when
-/// the silo stops.</summary>
+/// <summary>Runs the <see cref="SiloPlacer"/> at every change of the members or suspects and once a second, and has it hand all
+/// partitions over when the silo stops.</summary>
 internal sealed partial class PartitionKeeper(
     SiloPartitions partitions, IClusterMembershipService members, BookSilos book, IHostApplicationLifetime application,
     Scheduler scheduler, [ClusterClock] TimeProvider time, SiloJobs jobs, ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
@@ -60,6 +60,7 @@ internal sealed partial class PartitionKeeper(
         };
         var job = _jobs.Start(options, StepAsync, jobs.Ended);
         job.Attach(WakeAtChangesAsync(job));
+        partitions.Node.SuspectedChanged += job.RunNow;
         return Task.CompletedTask;
     }
 

@@ -100,4 +100,16 @@ internal enum ClusterBug
 
     /// <summary>A query reads the documents without checking that the sink still has what the build has written.</summary>
     UncheckedRead,
+
+    /// <summary>A read lease counts from the reply to its renewal.</summary>
+    LeaseFromReply,
+
+    /// <summary>A renewal succeeds although the lease was revoked.</summary>
+    BlindRenewal,
+
+    /// <summary>A challenger does not wait for the read lease to lapse.</summary>
+    HastyRevocation,
+
+    /// <summary>A challenger takes a lease that was renewed during its wait.</summary>
+    IgnoredRenewal,
 }

@@ -63,6 +63,9 @@ public sealed record ClusterSettings
     /// <summary>Whether the processes of a book with one owner forward to it, as replicas do.</summary>
     internal bool Forwards { get; init; }
 
+    /// <summary>Whether processes notice a crash by its lost connections, and revoke the leases of owners that do not respond.</summary>
+    internal bool RevokesLeases { get; init; }
+
     /// <summary>Whether the book keeps its number of partitions and its limits, instead of getting small random ones.</summary>
     internal bool KeepsOptions { get; init; }
 

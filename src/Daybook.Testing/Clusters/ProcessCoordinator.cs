@@ -7,6 +7,9 @@ internal sealed class ProcessCoordinator(
     ICoordinator records, SimulatedLeases leases, SimulatedSession session, Func<string, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> tamper)
     : ICoordinator
 {
+    /// <summary>Makes a lease revocable; null if the simulation has only ordinary ones.</summary>
+    public Func<SimulatedLease, SimulatedReadLease>? MakeRevocable { get; init; }
+
     public ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default) =>
         ReachAsync(() => records.ReadAsync(key, cancellationToken), cancellationToken);
 
@@ -34,6 +37,22 @@ internal sealed class ProcessCoordinator(
         await ReachAsync(cancellationToken).ConfigureAwait(false);
         await session.Link.ForWrite().PassAsync(LinkFault.Both, session.Process, cancellationToken).ConfigureAwait(false);
         return await leases.AcquireAsync(session, name, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<ILease> AcquireRevocableAsync(string name, CancellationToken cancellationToken = default)
+    {
+        var lease = (SimulatedLease)await AcquireAsync(name, cancellationToken).ConfigureAwait(false);
+        lease.Revocable = MakeRevocable?.Invoke(lease);
+        return lease.Revocable ?? (ILease)lease;
+    }
+
+    public async ValueTask<bool> RevokeAsync(IReadOnlyList<string> names, CancellationToken cancellationToken = default)
+    {
+        await ReachAsync(cancellationToken).ConfigureAwait(false);
+        var results = await Task.WhenAll(names.Select(leases.HolderOf).OfType<SimulatedLease>()
+            .Select(held => held.Revocable?.RevokeAsync(session, leases, cancellationToken) ?? Task.FromResult(false)))
+            .ConfigureAwait(false);
+        return !results.Contains(false);
     }
 
     private ICoordinator ForWrite()

@@ -16,6 +16,9 @@ internal sealed class SimulatedLease(SimulatedSession session, string name, Epoc
     /// <summary>The session it belongs to has expired: a renewal does not bring it back.</summary>
     public bool IsDead { get; set; }
 
+    /// <summary>What its holder uses if it is revocable; otherwise null.</summary>
+    public SimulatedReadLease? Revocable { get; set; }
+
     public bool IsValid => session.TrustsDeadLeases || (!IsDead && !_lost.IsCancellationRequested && session.IsValid);
 
     public CancellationToken Lost => _lost.Token;

@@ -25,6 +25,9 @@ internal sealed class SimulatedLeases(ClusterBug bug)
         return await waiter.Turn.Task.ConfigureAwait(false);
     }
 
+    /// <summary>Null if the lease is free.</summary>
+    public SimulatedLease? HolderOf(string name) => _queues.GetValueOrDefault(name)?.Holder;
+
     public void Release(SimulatedLease lease)
     {
         lease.Session.Remove(lease);

@@ -21,6 +21,8 @@ internal sealed class SimulatedNetwork(SimulatedAddress self, SimulatedProcess p
 
     public override bool ReachesOwner => HasOneOwner && OwnerOf(default) is not null;
 
+    protected override bool RevokesLeases => world.Settings.RevokesLeases;
+
     public override IEnumerable<object> Candidates() => world.Nodes.Select(node => (object)node.Address);
 
     protected override Task SendAsync(object peer, byte[] frame)

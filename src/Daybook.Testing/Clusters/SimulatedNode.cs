@@ -48,7 +48,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, int number)
         var skew = TimeSpan.FromMinutes(world.Random.Next(-10, 11));
         _gone = new CancellationTokenSource();
         _process = new SimulatedProcess(world.Scheduler, skew, world.Settings.Clock);
-        _session = new SimulatedSession(_process, world.Scheduler)
+        _session = new SimulatedSession(_process, world.Scheduler, stretch: world.Settings.RevokesLeases ? 3 : 1)
         {
             TrustsDeadLeases = world.Settings.Bug == ClusterBug.TrustedDeadLease, Link = this[LinkTarget.Coordinator],
         };
@@ -85,6 +85,8 @@ internal sealed class SimulatedNode(SimulatedWorld world, int number)
         _process?.Crash();
         if (_process is not null)
             world.Ledgers.Lose(_process);
+        foreach (var other in world.Settings.RevokesLeases ? world.Nodes : [])
+            other.Network?.NoteLostConnection();
         _gone.Cancel();
     }
 

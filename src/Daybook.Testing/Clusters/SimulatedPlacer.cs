@@ -13,9 +13,13 @@ internal sealed class SimulatedPlacer(SimulatedNode self, SimulatedProcess proce
     /// <summary>Ends with the process.</summary>
     public async Task RunAsync()
     {
+        var woken = new Promise<bool>(process);
+        self.Node!.SuspectedChanged += () => woken.TrySetResult(true);
         while (true)
         {
-            await process.DelayAsync(s_round, process.Time).ConfigureAwait(false);
+            var round = process.DelayAsync(s_round, process.Time);
+            await (world.Settings.RevokesLeases ? Task.WhenAny(round, woken.Task) : round).ConfigureAwait(false);
+            woken = new Promise<bool>(process);
             await PlaceAsync([.. world.Nodes.Where(node => node.Book is not null).Select(node => node.Address)], default)
                 .ConfigureAwait(false);
         }

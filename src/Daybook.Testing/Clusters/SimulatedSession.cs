@@ -15,12 +15,17 @@ internal sealed class SimulatedSession
     private readonly SimulatedProcess _process;
     private readonly List<SimulatedLease> _leases = [];
     private readonly ITimer _renewing;
+    private readonly int _stretch;
     private DateTimeOffset _trustedUntil;
     private DateTimeOffset _keptUntil;
     private bool _isSilent;
 
-    public SimulatedSession(SimulatedProcess process, SimulatedScheduler cluster)
+    /// <param name="process">Its process.</param>
+    /// <param name="cluster">Has the time of the cluster.</param>
+    /// <param name="stretch">How many times longer it lasts after a renewal.</param>
+    public SimulatedSession(SimulatedProcess process, SimulatedScheduler cluster, int stretch = 1)
     {
+        _stretch = stretch;
         (_process, Clock) = (process, cluster.Time);
         Extend();
         _renewing = process.Time.CreateTimer(_ => Renew(), null, s_renewed, s_renewed);
@@ -47,6 +52,9 @@ internal sealed class SimulatedSession
     public bool HasExpired => Clock.GetUtcNow() >= _keptUntil;
 
     public bool IsCut => Clock.GetUtcNow() < CutUntil;
+
+    /// <summary>Whether a write gets to the coordinator now.</summary>
+    public bool Reaches => !IsCut && Link is { Fault: LinkFault.None, RefusesWrites: false };
 
     public void Add(SimulatedLease lease) => _leases.Add(lease);
 
@@ -88,9 +96,13 @@ internal sealed class SimulatedSession
         _isSilent &= IsCut;
         if (HasExpired || !IsValid)
             LoseAll();
-        if (!IsCut && Link is { Fault: LinkFault.None, RefusesWrites: false })
+        if (Reaches)
             Extend();
     }
 
-    private void Extend() => (_trustedUntil, _keptUntil) = (Clock.GetUtcNow() + s_trusted, Clock.GetUtcNow() + s_kept);
+    private void Extend()
+    {
+        _trustedUntil = Clock.GetUtcNow() + (_stretch * s_trusted);
+        _keptUntil = Clock.GetUtcNow() + (_stretch * s_kept);
+    }
 }

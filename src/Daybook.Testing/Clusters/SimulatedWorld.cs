@@ -61,7 +61,10 @@ internal sealed class SimulatedWorld
             .UseLedgers(_ => new(Settings.HasLinks ? LedgersBehind(node[LinkTarget.Ledgers], process) : Ledgers.For(process)))
             .UseCoordinator(_ => new(new ProcessCoordinator(
                 Settings.WatchRecords(session.Link.Choose(_records, () => new())), session.Link.Choose(_leases, () => new(default)),
-                session, Settings.Tamper)))
+                session, Settings.Tamper)
+            {
+                MakeRevocable = Settings.RevokesLeases ? lease => new SimulatedReadLease(lease, this) : null,
+            }))
             .UseProjectionSink(_ => new(Settings.SinkOf is { } sinkOf ? sinkOf(process, node[LinkTarget.ReadModels])
                 : Settings.HasLinks ? SinkBehind(node[LinkTarget.ReadModels], process)
                 : Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : Settings.WatchSink(_projections)));

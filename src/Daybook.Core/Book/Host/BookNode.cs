@@ -15,6 +15,10 @@ internal sealed class BookNode(
     PartitionRouter router, PartitionServer server, MessageInbox inbox, MovedPartitions moved, CurrentModel models, Func<Guid> book)
 {
     private readonly OwnClaims _claims = new(router);
+    private volatile HashSet<object> _suspected = [];
+
+    /// <summary>Is raised when <see cref="Suspected"/> has changed.</summary>
+    public event Action? SuspectedChanged;
 
     /// <summary>The id of the book.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
@@ -65,8 +69,11 @@ internal sealed class BookNode(
     /// <summary>What each member of a spread book has reported last, or null for one that has not. Empty in any other book.</summary>
     public IReadOnlyList<NodeStatus?> Members { get; set; } = [];
 
-    /// <summary>Whether this process has a valid lease of a book with one owner.</summary>
-    public bool OwnsBook => Ownership is ElectedOwnership { IsValid: true };
+    /// <summary>Whether this process believes that it owns a book with one owner. Use it only for routing.</summary>
+    public bool OwnsBook => Ownership is ElectedOwnership { IsAlive: true };
+
+    /// <summary>The owners that respond neither to this process nor through the coordinator. They get no partitions.</summary>
+    public IReadOnlySet<object> Suspected => _suspected;
 
     public int Partitions => router.Map.Count;
 
@@ -88,6 +95,15 @@ internal sealed class BookNode(
         await Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
         if (Storage.Why is { } why && !BookReadiness.MayPass(why))
             throw why;
+    }
+
+    /// <summary>Sets <see cref="Suspected"/>.</summary>
+    public void Suspect(HashSet<object> peers)
+    {
+        if (peers.SetEquals(_suspected))
+            return;
+        _suspected = peers;
+        SuspectedChanged?.Invoke();
     }
 
     public PlacementRule Placement => router.Map.Rule;

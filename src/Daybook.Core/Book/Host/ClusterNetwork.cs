@@ -16,6 +16,7 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
     private readonly Route _route;
     private readonly SendLog _sends;
     private readonly RemoteLog _log;
+    private readonly Suspicions _suspicions;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private readonly SequenceClock _clientClock = new(null, isSole: false);
@@ -27,6 +28,7 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
         (_route, _time) = (new Route(this, scheduler, time), time);
         _sends = new SendLog(logging.CreateLogger(LogCategories.Sends), time);
         _log = new RemoteLog(logging.CreateLogger(LogCategories.Rpc), time);
+        _suspicions = new Suspicions(scheduler, time, logging.CreateLogger(LogCategories.Partitions));
         _timer = time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(RouteTimes.Tick, Timeout.InfiniteTimeSpan);
     }
@@ -47,6 +49,9 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
 
     Claims IRouteHost.Claims => _node?.Claims ?? default;
 
+    /// <summary>Whether this process revokes the leases of owners that seem to have failed.</summary>
+    protected virtual bool RevokesLeases => true;
+
     private SequenceClock Clock => _node?.Clock ?? _clientClock;
 
     public void Serve(BookNode node) => _node = node;
@@ -62,6 +67,9 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
 
     /// <inheritdoc cref="Route.FindSilent"/>
     public object[] FindSilent() => _route.FindSilent();
+
+    /// <inheritdoc cref="Route.NoteLostConnection"/>
+    public void NoteLostConnection() => _route.NoteLostConnection();
 
     public void Send(PartitionId to, byte[] message) => _route.Send(to, message);
 
@@ -172,6 +180,8 @@ internal abstract class ClusterNetwork : IPartitionNetwork, IRouteHost, IDisposa
         try
         {
             _route.Tick();
+            if (_node is { } node && RevokesLeases)
+                _suspicions.Review(node, IsMember ? _route.FindSuspects() : []);
             OnTick(_route.IsWaiting);
         }
         catch (ObjectDisposedException)

@@ -126,6 +126,7 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
         /// <summary>What is stored stays as it is, so a loss is found again until it is made up for.</summary>
         public override async ValueTask<JournalOffset> ResumeAsync(CancellationToken cancellationToken)
         {
+            await run.AwaitLeaseAsync(cancellationToken).ConfigureAwait(false);
             var next = ResumeAt(await outlet.ClaimAsync(run.Feed, cancellationToken).ConfigureAwait(false), run.Progress.Furthest);
             run.Progress.Rewind(next);
             run.Progress.Finish(next);
@@ -134,6 +135,8 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
 
         public override async ValueTask TakeAsync(ProjectionBatch batch, CancellationToken cancellationToken)
         {
+            if (batch.Events.Count > 0)
+                await run.AwaitLeaseAsync(cancellationToken).ConfigureAwait(false);
             var last = await outlet.PublishAsync(batch, cancellationToken).ConfigureAwait(false);
             var hasEffect = last?.Offset >= batch.First;
             if (hasEffect)

@@ -43,6 +43,7 @@ internal sealed partial class StoreOpening(BookPlan plan, Func<CancellationToken
         {
             var random = plan.Scheduler.NewRandom();
             storage = await storage.InspectAsync(Tiers(), plan.Map, plan.KeyNaming, random, cancellationToken).ConfigureAwait(false);
+            storage = storage with { HasRevocableLeases = plan.Seams.Network is not null };
             if (plan.Seams.Network?.ListensAt is { } address)
                 storage.Advertise(address);
             var admission = new BookAdmission(storage, plan);

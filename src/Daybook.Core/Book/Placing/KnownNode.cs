@@ -29,6 +29,9 @@ internal sealed class KnownNode<TNode>(TNode node, string address)
     /// <summary>How long it has been silent or without the coordinator, while this node had the coordinator.</summary>
     public TimeSpan DoubtedFor { get; private set; }
 
+    /// <summary>Whether it is among <see cref="BookNode.Suspected"/>.</summary>
+    public bool IsSuspected { get; set; }
+
     public void Heard(NodeStatus status)
     {
         _status = status;

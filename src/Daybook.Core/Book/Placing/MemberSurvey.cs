@@ -36,15 +36,20 @@ internal sealed class MemberSurvey<TNode>(
             member.Asking = calls.TryAsync(token => AskAsync(member, token), stopping);
         if (_reading.IsCompleted)
             _reading = ReadMovesAsync(stopping);
-        var responses = Task.WhenAll([_reading, assignment.RefreshAsync(members, stopping), .. members.Select(each => each.Asking)]);
+        var asking = members.Where(each => !book.Suspected.Contains(each.Node)).Select(each => each.Asking);
+        var responses = Task.WhenAll([_reading, assignment.RefreshAsync(members, stopping), .. asking]);
         await calls.EndsWithinAsync(responses, ServingTimes.Round / 2, stopping).ConfigureAwait(false);
         stopping.ThrowIfCancellationRequested();
 
         // A process that was paused must not blame the others for their silence.
         var elapsed = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(_endedAt).Ticks, (1.5 * ServingTimes.Round).Ticks));
         _endedAt = time.GetTimestamp();
+        var mayJudge = book.Serving.Impairment != Impairment.Coordinator;
         foreach (var member in members)
-            member.Tick(elapsed, mayJudge: book.Serving.Impairment != Impairment.Coordinator, book.Serving.IsSlow);
+        {
+            member.Tick(elapsed, mayJudge, book.Serving.IsSlow);
+            member.IsSuspected = mayJudge && book.Suspected.Contains(member.Node);
+        }
         if (_comparing.IsCompleted && book.Serving.Sink.Mark is { } mark && members.Any(each => (each.Status?.SinkMark ?? mark) != mark))
             _comparing = calls.TryAsync(book.Serving.Sink.RefreshAsync, stopping);
         return members;

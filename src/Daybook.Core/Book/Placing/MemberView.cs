@@ -46,7 +46,7 @@ internal sealed class MemberView<TNode>(IReadOnlyList<KnownNode<TNode>> members,
 
     private List<KnownNode<TNode>> FindServing()
     {
-        var present = members.Where(each => each.DoubtedFor < ServingTimes.Grace
+        var present = members.Where(each => each.DoubtedFor < ServingTimes.Grace && !each.IsSuspected
             && each.Status is { IsAdmitted: true, HasWithdrawn: false } status && status.HasBookOf(own));
         var best = present.GroupBy(each => Rank(each.Status!)).MinBy(group => group.Key)?.ToList() ?? [];
         var sink = best.Select(each => each.Status!.Sink).FirstOrDefault(location => location is not null);

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Partition;
 
 namespace Daybook.Reactions;
 
@@ -43,7 +44,10 @@ internal sealed class LetterReplay(LetterContext context, LetterIndex index, Let
         try
         {
             await RecordAsync(new((letter.Unfinished?.Count ?? 0) + 1, context.Time.GetUtcNow())).ConfigureAwait(false);
-            return await deliver().ConfigureAwait(false);
+            var partition = key.PartitionIn(context.Router.Map);
+            return context.Router.FeedOf(partition)?.Lease is { } lease && await lease.ConfirmAsync().ConfigureAwait(false)
+                ? await deliver().ConfigureAwait(false)
+                : throw PartitionErrors.Unsure(partition);
         }
         catch
         {

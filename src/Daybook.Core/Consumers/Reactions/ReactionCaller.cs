@@ -40,7 +40,13 @@ internal sealed class ReactionCaller(string name, IReaction reaction, TimeProvid
     }
 
     /// <summary>Makes one attempt as soon as a slot is free, and throws what the reaction throws.</summary>
-    public async ValueTask CallAsync(ProjectedEvent projected, Delivery delivery, Slots slots, CancellationToken cancellationToken)
+    /// <param name="projected">The event.</param>
+    /// <param name="delivery">Its attempts so far.</param>
+    /// <param name="slots">Limits the concurrent calls.</param>
+    /// <param name="run">The run whose lease the call needs; null for a replay, which has checked it.</param>
+    /// <param name="cancellationToken">Ends the attempt.</param>
+    public async ValueTask CallAsync(
+        ProjectedEvent projected, Delivery delivery, Slots slots, EffectRun? run, CancellationToken cancellationToken)
     {
         var book = await BookAsync(cancellationToken).ConfigureAwait(false);
         book.Ambient.LeaveAll(); // a dead letter is replayed in the context of whoever asked for it
@@ -56,6 +62,8 @@ internal sealed class ReactionCaller(string name, IReaction reaction, TimeProvid
             if (await context.Book.OutcomeOfAsync(id, cancellationToken: cancellationToken).ConfigureAwait(false) is not null)
                 throw new DaybookException(ErrorCode.HandlerFailed, step.Error);
         }
+        if (run is not null)
+            await run.AwaitLeaseAsync(cancellationToken).ConfigureAwait(false);
         await BookTelemetry.React(name, projected.Recorded, delivery.Attempts, cancellationToken)
             .RunAsync(_ => AttemptAsync(projected, delivery, context, book, cancellationToken)).ConfigureAwait(false);
     }

@@ -55,12 +55,12 @@ internal sealed class RegisteredReaction : SideEffect
         var delivery = new Delivery { Attempts = attempt, IsResumed = true };
         try
         {
-            await Caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
+            await Caller.CallAsync(projected, delivery, slots, run: null, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception) when (delivery.Commands is { MayResend: true })
         {
             // It failed on the recorded rejection of an earlier attempt. Only the next call sends that command again.
-            await Caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
+            await Caller.CallAsync(projected, delivery, slots, run: null, cancellationToken).ConfigureAwait(false);
         }
     }
 

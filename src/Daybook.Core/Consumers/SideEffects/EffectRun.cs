@@ -1,3 +1,4 @@
+using Daybook.Core.Partition;
 using Daybook.Jobs;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -7,6 +8,8 @@ namespace Daybook.Reactions;
 /// <summary>What the parts of a side effect share on one partition. Safe for many threads.</summary>
 internal sealed class EffectRun
 {
+    private static readonly TimeSpan s_leaseRetry = TimeSpan.FromMilliseconds(100);
+
     private readonly Signal _signal;
     private readonly RunnerSetup _setup;
 
@@ -41,6 +44,18 @@ internal sealed class EffectRun
 
     /// <inheritdoc cref="RunnerSetup.Stopping"/>
     public CancellationToken Stopping => _setup.Stopping;
+
+    /// <summary>Whether no other process can own the partition now.</summary>
+    public bool HasLease => Feed is not PartitionFeed { Lease.IsValid: false };
+
+    /// <summary>Waits for <see cref="HasLease"/>. Nothing fences a side effect, so await it right before each (invariant F4).</summary>
+    public async ValueTask AwaitLeaseAsync(CancellationToken cancellationToken)
+    {
+        var scheduler = Context.Scheduler;
+        while (Feed is PartitionFeed { Lease: { } lease }
+            && !await lease.ConfirmAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false))
+            await scheduler.DelayAsync(s_leaseRetry, scheduler.RunningClock(Context.Time), cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Waits for a condition that depends on the progress, the failures or the side effect's own state.</summary>
     public ValueTask WaitForAsync(Func<bool> condition, CancellationToken cancellationToken) =>

@@ -97,7 +97,7 @@ internal sealed class JournalTakeover(
                 var manifest = _found = read is null ? null : JournalManifest.Parse(_key, read.Value.Span);
                 if (manifest is { IsSealed: true })
                     await BookSuccession.SettleAsync(coordinator, cancellationToken).ConfigureAwait(false);
-                if (_lease is not null)
+                if (_lease is not null && !await _lease.ConfirmAsync().ConfigureAwait(false))
                     LeaseCheck.ThrowIfInvalid(_lease);
                 return machine.ManifestRead(manifest, read?.Version ?? 0);
             case TakeoverEffect.OpenLedger open:

@@ -46,6 +46,9 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
     /// <summary>Whether its reactions, outlets and timers were off when it was opened.</summary>
     public bool HadSideEffectsOff { get; init; }
 
+    /// <summary>Whether other processes can tell that this one has failed, and take its partitions early.</summary>
+    public bool HasRevocableLeases { get; init; }
+
     /// <summary>Knows where the replicas of its ledgers are; null in a store that has one of each.</summary>
     public IReplicatedLedgers? Replicas { get; init; }
 
@@ -196,8 +199,13 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
         return found;
     }
 
-    public ValueTask<ILease> AcquireLeaseAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        Coordinator.AcquireAsync(BookKeys.PartitionLease(partition), cancellationToken);
+    public ValueTask<ILease> AcquireLeaseAsync(PartitionId partition, CancellationToken cancellationToken) => HasRevocableLeases
+        ? Coordinator.AcquireRevocableAsync(BookKeys.PartitionLease(partition), cancellationToken)
+        : Coordinator.AcquireAsync(BookKeys.PartitionLease(partition), cancellationToken);
+
+    /// <inheritdoc cref="ICoordinator.RevokeAsync" path="/summary"/>
+    public ValueTask<bool> RevokeLeasesAsync(IEnumerable<PartitionId> partitions, CancellationToken cancellationToken) =>
+        Coordinator.RevokeAsync([.. partitions.Select(BookKeys.PartitionLease)], cancellationToken);
 
     /// <summary>The process that holds a partition's lease; null if none does, or the coordinator cannot tell.</summary>
     public ValueTask<string?> HolderOfAsync(PartitionId partition, CancellationToken cancellationToken) =>

@@ -55,7 +55,11 @@ internal readonly record struct OwnedBook(StoredBook Storage, ILease? Lease)
 
         public bool IsValid => lease.IsValid;
 
+        public bool IsSessionAlive => lease.IsSessionAlive;
+
         public CancellationToken Lost => lease.Lost;
+
+        public ValueTask<bool> ConfirmAsync() => lease.ConfirmAsync();
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
@@ -95,8 +99,8 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
 
     public Task<StoredBook>? StandingBy => IsHeld ? null : _standingBy.Task;
 
-    /// <summary>False also while the lease is suspended, when another process may have taken it.</summary>
-    public bool IsValid => _lease is { IsValid: true };
+    /// <summary>Whether this process has the lease in a session that is alive. Use it only for routing.</summary>
+    public bool IsAlive => _lease is { IsSessionAlive: true };
 
     /// <summary>Waits until the book is owned here. Not until the partition is: all but the first have a lease of their own.</summary>
     public async ValueTask<OwnedBook> AcquireAsync(CancellationToken cancellationToken)

@@ -16,8 +16,8 @@ internal sealed class ElectedOwnership(BookOwnership whole, SpreadOwnership memb
 
     public bool IsHeld => whole.IsHeld;
 
-    /// <inheritdoc cref="BookOwnership.IsValid"/>
-    public bool IsValid => whole.IsValid;
+    /// <inheritdoc cref="BookOwnership.IsAlive"/>
+    public bool IsAlive => whole.IsAlive;
 
     public Task<StoredBook>? StandingBy => whole.StandingBy;
 

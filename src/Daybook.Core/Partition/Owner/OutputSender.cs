@@ -1,34 +1,38 @@
 using System.Runtime.InteropServices;
 using Daybook.Coordination;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// Delivers the replies and messages that an owner's machine has released. Those that no append proves are replaced by an error while the
-/// lease is not valid (invariant F4).
+/// Delivers the replies and messages that an owner's machine has released. Those that no append proves need a valid lease (invariant F4).
+/// They wait for its renewal if it has lapsed, and are replaced by an error if that fails.
 /// </summary>
 /// <param name="partition">The partition.</param>
 /// <param name="lease">The owner's lease.</param>
 /// <param name="services">What the partitions share.</param>
 /// <param name="send">Carries a message to another partition.</param>
+[Unsupervised("The commit path: each reply or message is delivered, or replaced by an error.")]
 internal sealed class OutputSender(PartitionId partition, ILease lease, PartitionServices services, Action<TransactionMessage> send)
 {
     private readonly MessageBundler _bundler = new();
 
     public CommandProgress Progress { get; } = new(services.Time);
 
-    public bool HasLease => lease.IsValid;
-
     /// <summary>Delivers replies and clears the list. Called in the owner's turn.</summary>
     public void Send(List<Reply> replies, long now)
     {
         if (replies.Count == 0)
             return;
+        if (replies.Exists(static reply => reply.IsFromMemory) && !IsConfirmedNow())
+        {
+            foreach (var reply in replies.Where(reply => reply.IsFromMemory))
+                _ = SendAsync(ConfirmedAsync(reply));
+            replies.RemoveAll(static reply => reply.IsFromMemory);
+        }
         var span = CollectionsMarshal.AsSpan(replies);
         foreach (ref var reply in span)
         {
-            if (reply.IsFromMemory && !lease.IsValid)
-                reply = new Reply(reply.Request, PartitionErrors.Unsure(partition));
             if (reply.Request is not WriteRequest write)
                 continue;
             IdGuard.Release(services.Ids, write);
@@ -38,7 +42,7 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
         replies.Clear();
     }
 
-    /// <summary>Delivers a reply that is being read from the journal.</summary>
+    /// <summary>Delivers a reply that is not ready yet.</summary>
     public async Task SendAsync(Task<Reply> reading)
     {
         var reply = await reading.ConfigureAwait(false);
@@ -56,13 +60,22 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
         _bundler.Bundle(messages);
         foreach (var message in messages)
         {
-            send(message switch
-            {
-                GrantMessage grant when !lease.IsValid => grant.Refused(PartitionErrors.Unsure(partition)),
-                VoteMessage { IsFromMemory: true } vote when !lease.IsValid => vote.Refused(PartitionErrors.Unsure(partition)),
-                _ => message,
-            });
+            if (message is GrantMessage or VoteMessage { IsFromMemory: true } && !IsConfirmedNow())
+                _ = SendConfirmedAsync(message);
+            else
+                send(message);
         }
         messages.Clear();
     }
+
+    /// <summary>Unlike <see cref="ILease.IsValid"/>, this keeps a lease that is in use renewed.</summary>
+    private bool IsConfirmedNow() => lease.ConfirmAsync().AsTask() is { IsCompleted: true, Result: true };
+
+    private async Task<Reply> ConfirmedAsync(Reply reply) =>
+        await lease.ConfirmAsync().ConfigureAwait(false) ? reply : new Reply(reply.Request, PartitionErrors.Unsure(partition));
+
+    private async Task SendConfirmedAsync(TransactionMessage message) =>
+        send(await lease.ConfirmAsync().ConfigureAwait(false) ? message
+            : message is GrantMessage grant ? grant.Refused(PartitionErrors.Unsure(partition))
+            : ((VoteMessage)message).Refused(PartitionErrors.Unsure(partition)));
 }

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -35,6 +36,9 @@ internal sealed class PartitionFeed(
     public PartitionId Partition => partition;
 
     public Epoch Epoch => epoch;
+
+    /// <summary>The owner's lease; null for a stand-in.</summary>
+    public ILease? Lease { get; init; }
 
     public JournalOffset TakenOverAt => _journal?.RecoveredNext ?? Head;
 

@@ -54,7 +54,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         (_sender, _gauges) = (new OutputSender(id, lease, services, send), new OwnerGauges(services.Time));
         Reads = new OwnerReads(id, journal, index.Runs, heads, services, Post, _ended.Token);
         Summaries = new SummaryWorker(this, services);
-        Feed = new PartitionFeed(id, journal, next, services.Scheduler, Summaries.Source) { Fenced = Stop };
+        Feed = new PartitionFeed(id, journal, next, services.Scheduler, Summaries.Source) { Fenced = Stop, Lease = lease };
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = own.ViewWith(null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
@@ -104,7 +104,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public PartitionFeed Feed { get; }
 
     /// <summary>The end of all that any owner has acknowledged so far; null unless the lease is valid (invariant F4).</summary>
-    public JournalOffset? LeasedHead => _sender.HasLease && !Feed.IsStopped ? Feed.Head : null;
+    public JournalOffset? LeasedHead => Feed is { Lease.IsValid: true, IsStopped: false } ? Feed.Head : null;
 
     public JournalSequencer Sequencer { get; }
 

@@ -129,6 +129,16 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <inheritdoc cref="PartitionOwner.LeasedHead"/>
     public JournalOffset? LeasedHeadOf(PartitionId partition) => _hosts[partition.Value].Owner?.LeasedHead;
 
+    /// <summary>Renews the leases of this process's owners that have lapsed. Whoever relies on one must still check it.</summary>
+    public async ValueTask RenewLeasesAsync()
+    {
+        foreach (var host in _hosts)
+        {
+            if (host.Owner?.Feed.Lease is { } lease)
+                await lease.ConfirmAsync().ConfigureAwait(false);
+        }
+    }
+
     /// <summary>The feed of a partition that is owned here; null for any other.</summary>
     public PartitionFeed? FeedOf(PartitionId partition) => _hosts[partition.Value].Owner?.Feed;
 

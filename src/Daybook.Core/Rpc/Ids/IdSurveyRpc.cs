@@ -30,13 +30,14 @@ internal sealed class IdSurveyRpc(PartitionId partition, IdQuery[] queries, bool
             query.Write(encoder);
     }
 
-    public override ValueTask<IdSurvey> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<IdSurvey> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
+        await owner.Router.RenewLeasesAsync().ConfigureAwait(false);
         _ = owner.Router.OwnerOf(Partition); // throws with the reason if there is none
         if (!isClaiming)
             owner.Router.Ids?.Period?.Doubt(); // first, so that each clearance either is revoked or sees the doubt
         return owner.Router.Ids?.Survey(queries, revokes: true) is { } survey && survey.Covered.Contains(Partition)
-            ? new(survey)
+            ? survey
             : throw PartitionErrors.Unsure(Partition);
     }
 

@@ -22,6 +22,19 @@ internal readonly struct Claims(byte[] bits)
 
     public bool IsEmpty => !Bits.ContainsAnyExcept((byte)0);
 
+    /// <summary>The partitions with <see cref="Claim.Owning"/>.</summary>
+    public IEnumerable<PartitionId> Owned
+    {
+        get
+        {
+            for (var partition = 0; partition < Count; partition++)
+            {
+                if (this[partition] == Claim.Owning)
+                    yield return new PartitionId(partition);
+            }
+        }
+    }
+
     public Claim this[int partition] => partition < Count ? (Claim)((Bits[partition / PerByte] >> ShiftOf(partition)) & 3) : Claim.None;
 
     public static Claims Of(int partitions, Func<PartitionId, Claim> claimTo)

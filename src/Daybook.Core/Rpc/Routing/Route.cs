@@ -20,6 +20,7 @@ internal sealed class Route
     private Claims _announced;
     private object[] _candidates = []; // as of the last round of probes
     private TimeSpan _probedAt = -RouteTimes.Probe;
+    private TimeSpan _alertUntil;
     private volatile bool _hasDropped;
 
     public Route(IRouteHost host, Scheduler scheduler, TimeProvider time)
@@ -49,6 +50,41 @@ internal sealed class Route
         var now = Now;
         lock (_lock)
             return [.. _candidates.Where(peer => !_links.TryGetValue(peer, out var link) || !IsPresent(link, now))];
+    }
+
+    /// <summary>Notes that a connection to some process has ended, so that a short silence counts as evidence.</summary>
+    public void NoteLostConnection()
+    {
+        lock (_lock)
+            _alertUntil = Now + RouteTimes.Probe;
+    }
+
+    /// <summary>
+    /// The processes that owned partitions, fell silent, and have not responded to a probe since. Call it every
+    /// <see cref="RouteTimes.Tick"/>. The probe keeps a process that was paused itself from suspecting all others.
+    /// </summary>
+    /// <returns>Each with those of its partitions that have no other owner.</returns>
+    public IReadOnlyList<(object Peer, PartitionId[] Partitions)> FindSuspects()
+    {
+        var now = Now;
+        List<(object, PartitionId[])>? suspects = null;
+        lock (_lock)
+        {
+            var limit = now < _alertUntil ? RouteTimes.QuickDoubt : RouteTimes.Doubt;
+            foreach (var link in _links.Values)
+            {
+                if (link.DoubtedAt is null && now - link.HeardAt >= limit && link.Claimed.Owned.Any())
+                {
+                    link.DoubtedAt = now;
+                    link.Out.Add(Letter.Probe);
+                }
+                if (now - link.DoubtedAt >= RouteTimes.UrgentProbe)
+                    (suspects ??= []).Add((link.Peer, [.. link.Claimed.Owned.Where(each => IsLeftTo(link, each))]));
+            }
+        }
+        return suspects ?? [];
+
+        bool IsLeftTo(Link link, PartitionId partition) => _owners.OwnerOf(partition) == link || !_owners.IsOwned(partition);
     }
 
     public Task<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
@@ -125,6 +161,8 @@ internal sealed class Route
         {
             var link = LinkTo(peer);
             link.HeardAt = now;
+            link.Claimed = claims;
+            link.DoubtedAt = null;
             var hasChanged = _owners.Note(link, claims);
             foreach (var letter in letters)
             {
@@ -190,5 +228,11 @@ internal sealed class Route
 
         /// <summary>When it last stated its claims.</summary>
         public TimeSpan HeardAt { get; set; }
+
+        /// <summary>What it stated then.</summary>
+        public Claims Claimed { get; set; }
+
+        /// <summary>When it was probed because of its silence; null once it has been heard.</summary>
+        public TimeSpan? DoubtedAt { get; set; }
     }
 }

@@ -27,6 +27,13 @@ internal static class RouteTimes
     /// <summary>The same while an owner is missing.</summary>
     public static readonly TimeSpan UrgentProbe = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>An owner that has been silent for this long is asked once more, and then suspected. An idle one is heard more often.
+    /// </summary>
+    public static readonly TimeSpan Doubt = TimeSpan.FromSeconds(1.8);
+
+    /// <summary>Replaces <see cref="Doubt"/> for the time of <see cref="Probe"/> after a connection was lost.</summary>
+    public static readonly TimeSpan QuickDoubt = TimeSpan.FromMilliseconds(40);
+
     /// <summary>A process that has been silent for this long loses its claims.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
 

@@ -41,12 +41,16 @@ internal sealed class TimerSender(TimerSends sends, TimerContext context, Action
     private async Task StartAllAsync(object starter, CancellationToken stop)
     {
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
-        await ConsumerThreads.CallAsync(context.Scheduler, () =>
+        while (!stop.IsCancellationRequested && Volatile.Read(ref _starter) == starter)
         {
-            while (!stop.IsCancellationRequested && Next(starter) is { } send)
-                context.Run.Job.Attach(AttemptAsync(send, stop));
-            return default;
-        }).ConfigureAwait(false);
+            await context.Run.AwaitLeaseAsync(stop).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ConsumerThreads.CallAsync(context.Scheduler, () =>
+            {
+                while (!stop.IsCancellationRequested && context.Run.HasLease && Next(starter) is { } send)
+                    context.Run.Job.Attach(AttemptAsync(send, stop));
+                return default;
+            }).ConfigureAwait(false);
+        }
     }
 
     private TimerSend? Next(object starter)

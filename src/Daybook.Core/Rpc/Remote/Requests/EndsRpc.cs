@@ -33,6 +33,7 @@ internal sealed class EndsRpc(PartitionId partition, bool awaitsParticipants)
             await Task.WhenAll(owners.Select(each => BarrierRpc.PassAsync(each, prefix: "", cancellationToken).AsTask()))
                 .ConfigureAwait(false);
         }
+        await owner.Router.RenewLeasesAsync().ConfigureAwait(false);
         var ends = new Dictionary<PartitionId, JournalOffset>();
         foreach (var each in owners)
         {
