@@ -45,7 +45,8 @@ internal sealed class SqliteDocuments<TDocument>
         _upsert = $"INSERT INTO {_table} (key, document, checksum) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET document = " +
             "excluded.document, checksum = excluded.checksum";
         _delete = $"DELETE FROM {_table} WHERE key = ?1";
-        Indexes = [.. QueryIndex.Of(code, options.Json).Select(index => new SqliteIndex(index, _table, _form.RecordedShapes[^1]))];
+        object[] declared = [.. QueryIndex.Of(code, options.Json), .. TermIndex.Of(code, options.Json)];
+        Indexes = Array.ConvertAll(declared, index => new SqliteIndex(index, _table, _form.RecordedShapes[^1]));
     }
 
     internal string Table => _table;

@@ -8,6 +8,7 @@ internal sealed class SqliteIndexSnapshot<TDocument> : IIndexSnapshot<TDocument>
 {
     private readonly SqliteSession _session;
     private readonly SqliteDocuments<TDocument> _documents;
+    private readonly SqliteIndex[] _complete;
 
     internal SqliteIndexSnapshot(SqliteSession session, SqliteDocuments<TDocument> documents)
     {
@@ -16,7 +17,8 @@ internal sealed class SqliteIndexSnapshot<TDocument> : IIndexSnapshot<TDocument>
         var isFull = documents.Indexes.Where(index => live.Contains(index.Name))
             .ToLookup(index => SqliteIndexCatalog.FilledTo(session, index) is null && index.Pending(session, 1).Count == 0);
         IsBehind = isFull[false].Any();
-        Complete = [.. isFull[true].Where(index => !index.HasUnusable(session)).Select(index => index.Definition)];
+        _complete = [.. isFull[true].Where(index => !index.HasUnusable(session))];
+        Complete = [.. _complete.Select(index => index.Definition).OfType<QueryIndex>()];
     }
 
     public IReadOnlyList<QueryIndex> Complete { get; }
@@ -42,6 +44,23 @@ internal sealed class SqliteIndexSnapshot<TDocument> : IIndexSnapshot<TDocument>
         }
     }
 
+    public IReadOnlyCollection<string>? KeysFor(QueryPlan plan)
+    {
+        HashSet<string>? keys = null;
+        foreach (var index in _complete)
+        {
+            foreach (var starts in (index.Definition as TermIndex)?.StartsFor(plan) ?? [])
+            {
+                var found = starts.SelectMany(start => index.KeysAt(_session, start, QueryIndex.TenantOf(plan.KeyPrefix)));
+                keys = [.. keys is null ? found : found.Where(keys.Contains)];
+            }
+        }
+        return keys;
+    }
+
+    public IEnumerable<KeyValuePair<string, TDocument>> Read(IEnumerable<string> keys) =>
+        keys.Select(key => KeyValuePair.Create(key, _documents.Read(_session, key) ?? throw _documents.Lost(key)));
+
     public bool HasAtMost(IndexRange range, int count) =>
         Bound(_session[$"SELECT key {From(range)} LIMIT 1 OFFSET ?5"], range).Bind(5, count).Texts().Count == 0;
 
@@ -51,7 +70,7 @@ internal sealed class SqliteIndexSnapshot<TDocument> : IIndexSnapshot<TDocument>
 
     private string From(IndexRange range)
     {
-        var name = _documents.Indexes.First(index => index.Definition == range.Index).Name;
+        var name = _documents.Indexes.First(index => ReferenceEquals(index.Definition, range.Index)).Name;
         var start = QueryIndex.TenantOf(range.KeyPrefix) is null ? "all WHERE" : "tenant WHERE tenant = ?4 AND";
         return $"FROM {name} INDEXED BY {name}_{start} (entry, key) > (?1, ?2) AND entry < ?3";
     }

@@ -19,6 +19,8 @@ internal sealed class SqliteReadModel<TDocument>(
 
     public bool SupportsChoices => true;
 
+    public bool SupportsTerms => true;
+
     /// <summary>What readers see instead of this version; null for nothing.</summary>
     private SqliteReadModel<TDocument>? Lent =>
         writer.Loan?.Lent is SqliteProjectionWriter<TDocument> former ? field ??= new(database, former, json) : null;

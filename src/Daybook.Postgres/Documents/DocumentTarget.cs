@@ -16,6 +16,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
     private readonly IDocumentProjection<TDocument> _code;
     private readonly DocumentForm<TDocument> _form;
     private readonly JsonbDocuments _jsonb;
+    private readonly PostgresIndex[] _indexes;
     private readonly Func<KeyOrigins> _knownOrigins;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property chosen for an index cannot be
@@ -36,7 +37,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
         UpdateCached = CachedRows<TDocument>.UpdateSql(Table, build);
         Origins = build.IsShadow ? null : new StoredOrigins(build, database.Schema);
         _knownOrigins = () => Origins?.Known ?? KeyOrigins.None;
-        Indexes = PostgresIndex.Of(code, Json, build.Projection);
+        _indexes = PostgresIndex.Of(code, Json, build.Projection);
     }
 
     /// <summary>How documents are written and read.</summary>
@@ -56,7 +57,8 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
 
     public StoredOrigins? Origins { get; }
 
-    public IReadOnlyList<PostgresIndex> Indexes { get; }
+    public IReadOnlyList<PostgresIndex> Indexes =>
+        _database.Encoding is { Name: not null, IsUtf8: false } ? Array.FindAll(_indexes, index => !index.NeedsUtf8) : _indexes;
 
     /// <summary>Writes documents by key.</summary>
     internal string Upsert { get; }

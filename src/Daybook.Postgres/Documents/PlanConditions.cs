@@ -8,18 +8,21 @@ using static Daybook.Postgres.Documents.PropertySql;
 namespace Daybook.Postgres.Documents;
 
 /// <summary>Writes the conditions of a plan. Values become parameters of a command.</summary>
-internal sealed class PlanConditions(NpgsqlCommand command)
+internal sealed partial class PlanConditions(NpgsqlCommand command)
 {
     private const int MostSearched = 16;
 
     private static long s_longLists;
+
+    /// <summary>The JSON whose properties the filters name.</summary>
+    private string Owner { get; init; } = "document";
 
     /// <param name="plan">The plan.</param>
     /// <param name="usesTenantIndex">Whether to name the tenant as its indexes do. A key range as well would make the server expect far
     /// too few rows.</param>
     internal string Of(QueryPlan plan, bool usesTenantIndex)
     {
-        List<string> conditions = [All(plan.Filters), .. plan.Choices.Select(Any)];
+        List<string> conditions = [All(plan.Filters), .. plan.Choices.Select(Any), .. plan.Conditions.Select(each => Of(each.Term))];
         var tenant = usesTenantIndex ? QueryIndex.TenantOf(plan.KeyPrefix) : null;
         if (tenant is not null)
             conditions.Add($"{HasTenant} and {Tenant} = {Parameter(tenant)}");
@@ -57,7 +60,7 @@ internal sealed class PlanConditions(NpgsqlCommand command)
     private string All(IReadOnlyList<QueryFilter> filters)
     {
         var (excluded, others) = ValueLists.In(filters);
-        var lists = excluded.Select(list => $"({Value(list.Property)} in (select unnest({Parameter(list)}))) is not true");
+        var lists = excluded.Select(list => $"({Value(list.Property, Owner)} in (select unnest({Parameter(list)}))) is not true");
         return string.Join(" and ", others.Select(Condition).Concat(lists).DefaultIfEmpty("true"));
     }
 
@@ -69,7 +72,7 @@ internal sealed class PlanConditions(NpgsqlCommand command)
 
     /// <summary>An index can serve an array. The server hashes it only in a plan for these very values, so a comment that never repeats
     /// keeps a statement with a long one from being prepared.</summary>
-    private string OneOf(ValueList list) => $"{Value(list.Property)} = any({Parameter(list)})" +
+    private string OneOf(ValueList list) => $"{Value(list.Property, Owner)} = any({Parameter(list)})" +
         (list.Values.Length > MostSearched ? FormattableString.Invariant($" /* {Interlocked.Increment(ref s_longLists)} */") : "") +
         (list.Others.Length > 0 ? $" and {All(list.Others)}" : "");
 
@@ -82,10 +85,10 @@ internal sealed class PlanConditions(NpgsqlCommand command)
 
     private string Condition(QueryFilter filter) => (filter.Operator, filter.Value) switch
     {
-        (ExpressionType.Equal, null) => $"{Value(filter.Property)} is null",
-        (ExpressionType.NotEqual, null) => $"{Value(filter.Property)} is not null",
+        (ExpressionType.Equal, null) => $"{Value(filter.Property, Owner)} is null",
+        (ExpressionType.NotEqual, null) => $"{Value(filter.Property, Owner)} is not null",
         (_, null) => "false",
-        (var comparison, { } value) => $"{Value(filter.Property)} {Operator(comparison)} {Parameter(value, filter.Property.Kind)}",
+        (var comparison, { } value) => $"{Value(filter.Property, Owner)} {Operator(comparison)} {Parameter(value, filter.Property.Kind)}",
     };
 
     private string Parameter(string key) => $"{Add(new NpgsqlParameter<string> { TypedValue = Checked(key) })}::text";
@@ -99,7 +102,7 @@ internal sealed class PlanConditions(NpgsqlCommand command)
         return string.Create(CultureInfo.InvariantCulture, $"${command.Parameters.Count}");
     }
 
-    /// <summary>A value in the form that <see cref="PropertySql.Value"/> gives its property.</summary>
+    /// <summary>A value in the form that <see cref="PropertySql"/> gives its property.</summary>
     private static string Sent(string text, QueryValueKind kind)
     {
         if (kind is QueryValueKind.Text or QueryValueKind.Number)

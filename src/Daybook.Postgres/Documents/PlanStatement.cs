@@ -18,22 +18,46 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
     /// <summary>The declared indexes that exist.</summary>
     internal IReadOnlyList<QueryIndex> Indexes { get; init; } = [];
 
-    internal void Count() => Aggregate("count(*)");
+    internal void Count() => command.CommandText = $"select count(*) {Matches()}";
 
-    /// <summary>Selects the row that <see cref="SumOf"/> reads.</summary>
-    internal void Sum(QueryProperty property) =>
-        Aggregate($"coalesce(sum({PropertySql.Value(property)}), 0)::text, coalesce(sum(abs({PropertySql.Value(property)})), 0)::text");
+    /// <summary>Selects the key and document that come first in each group, and the columns that <see cref="TotalsOf"/> reads.</summary>
+    internal void Group(IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit)
+    {
+        var columns = totals.Select(total => (total.Kind, total.Number is null ? "*" : _conditions.Of(total.Number)) switch
+        {
+            (QueryTotalKind.Sum, var number) => $", coalesce(sum({number}), 0)::text, coalesce(sum(abs({number})), 0)::text",
+            var (kind, number) => $", {kind}({number})::text",
+        });
+        var groups = $"select min(key) as first_key{string.Concat(columns)} {Matches()} " +
+            Invariant($"group by {string.Join(", ", keys.Select(_conditions.Of).DefaultIfEmpty("()"))} order by 1 limit {limit}");
+        command.CommandText = $"select key, document, totals.* from ({groups}) as totals join {view} on key = first_key order by key";
+    }
 
-    /// <summary>If the sum of the magnitudes fits a decimal with all its digits, so does every partial sum. Otherwise null.</summary>
-    internal static decimal? SumOf(NpgsqlDataReader row) =>
-        row.GetString(1).Split('.') is var parts && (parts.Length == 1 || parts[1].Length <= MaxScale)
-        && decimal.TryParse(string.Concat(parts), NumberStyles.None, CultureInfo.InvariantCulture, out _)
-            ? decimal.Parse(row.GetString(0), NumberStyles.Number, CultureInfo.InvariantCulture)
-            : null;
+    /// <summary>Returns null if C# may round a sum. If the sum of the magnitudes fits a decimal with all its digits, so does every partial
+    /// sum.</summary>
+    internal static decimal?[]? TotalsOf(NpgsqlDataReader row, IReadOnlyList<QueryTotal> totals)
+    {
+        var numbers = new decimal?[totals.Count];
+        for (int i = 0, column = 3; i < numbers.Length; i++, column++)
+        {
+            var text = row.IsDBNull(column) ? null : row.GetString(column);
+            if (totals[i].Kind == QueryTotalKind.Sum && !FitsDecimal(row.GetString(++column)))
+                return null;
+            numbers[i] = text is null ? null : decimal.Parse(text, NumberStyles.Number, CultureInfo.InvariantCulture);
+        }
+        return numbers;
+    }
 
     /// <summary>Selects the key, the document and the text of each sort value.</summary>
     internal void Find(QueryPosition? after, int limit, long offset = 0)
     {
+        if (plan.Conditions.SelectMany(condition => condition.Term.Conjuncts()).Any(term => term is QueryTerm.Words))
+        {
+            // The server underrates the cost of finding a document's words, and would do that for each row of an index in the right order.
+            new PlanStatement(command, $"(select key, document {Matches()} offset 0) as matches", new(null, [], plan.Order))
+                .Find(after, limit, offset);
+            return;
+        }
         var split = IndexUse.Split(plan, Indexes);
         var uses = split.Select(Best).ToList();
         var isSplit = split.Count is > 1 and <= MaxParts && uses.TrueForAll(use => use is { Sorts: true });
@@ -42,7 +66,7 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
         var pages = isSplit
             ? uses.SelectMany(use => Pages(use!.Plan, use, usesTenantIndex, after, offset + limit))
             : Pages(plan, Best(plan), usesTenantIndex, after, offset + limit);
-        var values = string.Concat(plan.Order.Select(sort => $", document #>> {DocumentProperty.PathOf(sort.Property.Path)}"));
+        var values = string.Concat(plan.Order.Select(sort => $", {PropertySql.Text(sort.Property)}"));
         var all = string.Join(isSplit ? " union " : " union all ", pages);
         command.CommandText = Invariant($"select key, document{values} from ({all}) as page {By(plan.Order)} limit {limit}")
             + (offset > 0 ? Invariant($" offset {offset}") : "");
@@ -65,11 +89,14 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
         return ranges.Select(range => $"(select key, document from {view} where {conditions} and {range} {order} limit {rows})");
     }
 
-    private void Aggregate(string columns)
+    private string Matches()
     {
         var isNarrowed = IndexUse.Split(plan, Indexes).All(part => IndexUse.Ranked(part, Indexes).Any(use => use.Narrows));
-        command.CommandText = $"select {columns} from {view} where {_conditions.Of(plan, isNarrowed)}";
+        return $"from {view} where {_conditions.Of(plan, isNarrowed)}";
     }
+
+    private static bool FitsDecimal(string number) => number.Split('.') is var parts && (parts.Length == 1 || parts[1].Length <= MaxScale)
+        && decimal.TryParse(string.Concat(parts), NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
     private IndexUse? Best(QueryPlan part) => IndexUse.Ranked(part, Indexes) is [var best, ..] ? best : null;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Linq.Expressions;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -21,7 +22,7 @@ internal interface IIndexedTarget
 /// </summary>
 /// <param name="Projection">The version that it belongs to.</param>
 /// <param name="Definition">What follows the table in <c>create index</c>.</param>
-/// <param name="Declared">Its declaration; null if only <c>InPostgres()</c> can use it.</param>
+/// <param name="Declared">Its declaration; null for an index of lists, objects or words, which needs no special statement.</param>
 internal sealed record PostgresIndex(ProjectionId Projection, string Definition, QueryIndex? Declared)
 {
     /// <summary>Matches the names of these indexes. Those that users or earlier releases created are left alone.</summary>
@@ -31,6 +32,8 @@ internal sealed record PostgresIndex(ProjectionId Projection, string Definition,
     internal string Stem { get; } =
         $"daybook_{Hash(FormattableString.Invariant($"{Projection.Name} {Projection.Version} {Definition}"))}_b";
 
+    internal bool NeedsUtf8 { get; private init; }
+
     internal string NameIn(BuildKey build) => Stem + build.Number.ToString(CultureInfo.InvariantCulture);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property cannot be indexed.</exception>
@@ -38,17 +41,30 @@ internal sealed record PostgresIndex(ProjectionId Projection, string Definition,
         where TDocument : class
     {
         var declared = QueryIndex.Of(code, json);
-        var paths = declared.Select(index => DocumentProperty.PathOf(index.Columns[0].Property.Path)).ToHashSet(StringComparer.Ordinal);
-        var others = ((code as IIndexedDocuments<TDocument>)?.Indexed ?? []).Select(property => DocumentProperty.Of(property, json))
-            .Where(property => property.Casts.Count == 0 && !paths.Contains(property.Path)).DistinctBy(property => property.Path);
         static string Columns(QueryIndex index) => $"{string.Join(", ", index.Columns.Select(PropertySql.Sorted))}, key";
         return
         [
             .. declared.Select(index => new PostgresIndex(projection, $"({Columns(index)})", index)),
             .. declared.Select(index =>
                 new PostgresIndex(projection, $"({PropertySql.Tenant}, {Columns(index)}) where {PropertySql.HasTenant}", index)),
-            .. others.Select(property => new PostgresIndex(projection, $"({property.Indexable})", null)),
+            .. TermIndex.Of(code, json).Select(index => index.List is { } list
+                ? new PostgresIndex(projection, $"using gin ({PropertySql.Json(list)} jsonb_path_ops)", null)
+                : new PostgresIndex(projection, $"using gin (({WordsSql.Of(index.Properties)}))", null) { NeedsUtf8 = true }).Distinct(),
+            .. ((code as IIndexedDocuments<TDocument>)?.Indexed ?? []).Select(property => StructureOf(property, json))
+                .OfType<QueryProperty>().Select(whole => new PostgresIndex(projection, $"({PropertySql.Json(whole)})", null)).Distinct(),
         ];
+    }
+
+    private static QueryProperty? StructureOf(LambdaExpression property, JsonSerializerOptions json)
+    {
+        try
+        {
+            return QueryTranslation.StructureOf(property, json);
+        }
+        catch (ArgumentException unsupported)
+        {
+            throw new DaybookException(ErrorCode.InvalidArgument, unsupported.Message, unsupported);
+        }
     }
 
     private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 12);

@@ -19,9 +19,12 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     private readonly string _get = $"select document from {target.View} where key = $1";
     private readonly ReadyIndexes _ready = new(target.View, target.Indexes);
     private readonly PositionCheck _check = new(database.Schema, target.Build.Projection);
+    private IReadOnlyList<SqlCondition> _conditions = [];
     private volatile bool _hasRead;
 
     public bool SupportsChoices => true;
+
+    public bool SupportsTerms => true;
 
     /// <summary>How documents are serialized.</summary>
     public JsonSerializerOptions Json => target.Json;
@@ -31,7 +34,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     /// <summary>The view that documents are selected from.</summary>
     internal string Source => target.View;
 
-    internal PreviousDocuments<TDocument> Previous => field ??= new(database, target, Stale);
+    private PreviousDocuments<TDocument> Previous => field ??= new(database, target, Stale);
 
     private bool IsStale { get; init; }
 
@@ -73,7 +76,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
         QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)
     {
-        if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
+        if (await MustScanAsync(plan, cancellationToken).ConfigureAwait(false))
             return await new IndexScan<TDocument>(this, null, plan).FindAsync(after, limit, cancellationToken).ConfigureAwait(false);
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
         return await ReadAsync(command => statement(command).Find(after, limit), row => RowOf(row, plan), cancellationToken)
@@ -83,7 +86,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>?> FindAtAsync(
         QueryPlan plan, long offset, int limit, CancellationToken cancellationToken = default)
     {
-        if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
+        if (await MustScanAsync(plan, cancellationToken).ConfigureAwait(false))
             return null;
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
         return await ReadAsync(command => statement(command).Find(null, limit, offset), row => RowOf(row, plan), cancellationToken)
@@ -92,20 +95,43 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
 
     public async ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default)
     {
-        if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
+        if (await MustScanAsync(plan, cancellationToken).ConfigureAwait(false))
             return await new IndexScan<TDocument>(this, null, plan).CountAsync(cancellationToken).ConfigureAwait(false);
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
-        return await CountAsync(command => statement(command).Count(), cancellationToken).ConfigureAwait(false);
+        return await ReadAsync(command => statement(command).Count(), static row => row.GetInt64(0), cancellationToken)
+            .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    public async ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default)
+    public async ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
+        IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default)
     {
-        if (await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false))
+        if (await MustScanAsync(plan, cancellationToken).ConfigureAwait(false))
             return null;
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
-        var sums = await ReadAsync(command => statement(command).Sum(property), PlanStatement.SumOf, cancellationToken)
+        var groups = await ReadAsync(command => statement(command).Group(keys, totals, limit),
+                row => (PairOf(row).Value, Totals: PlanStatement.TotalsOf(row, totals)), cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false);
-        return sums is [var sum] ? sum : 0;
+        return groups.Exists(group => group.Totals is null) ? null : [.. groups.Select(group => (group.Value, group.Totals!))];
+    }
+
+    /// <summary>The documents that meet some conditions, for plans and ranges. Reading by key ignores the conditions.</summary>
+    internal PostgresReadModel<TDocument> Where(IReadOnlyList<SqlCondition> conditions)
+    {
+        if (conditions.Count == 0)
+            return this;
+        _ = Previous; // so that the copy shares what it knows
+        var copy = (PostgresReadModel<TDocument>)MemberwiseClone();
+        copy._conditions = conditions;
+        return copy;
+    }
+
+    /// <summary>Whether SQL may not give the result of C#. Patterns and words need the server to know every character.</summary>
+    internal async ValueTask<bool> MustScanAsync(QueryPlan plan, CancellationToken cancellationToken)
+    {
+        if (plan.Conditions.Count > 0 && database.Encoding.Name is null) // a connection tells
+            await GetManyAsync([], cancellationToken).ConfigureAwait(false);
+        return (plan.Conditions.Count > 0 && !database.Encoding.IsUtf8)
+            || await Previous.MayBeShownAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Prepares to write a plan for the indexes that exist.</summary>
@@ -113,7 +139,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     {
         var indexes = _ready.Known ?? _ready.Found(await Stale.ReadAsync(_ready.Fill, row => row.GetString(0), cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false));
-        return command => new PlanStatement(command, Source, plan) { Indexes = indexes };
+        return command => new PlanStatement(command, From(command), plan) { Indexes = indexes };
     }
 
     /// <summary>Runs a command that selects keys and documents.</summary>
@@ -220,9 +246,8 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         return (new QueryPosition(key, [.. values]), document);
     }
 
-    /// <summary>Runs a command that counts.</summary>
-    internal ValueTask<long> CountAsync(Action<NpgsqlCommand> fill, CancellationToken cancellationToken) =>
-        ReadAsync(fill, static row => row.GetInt64(0), cancellationToken).FirstOrDefaultAsync(cancellationToken);
+    private string From(NpgsqlCommand command) => _conditions.Count == 0 ? Source
+        : $"(select key, document from {Source} where {string.Join(" and ", _conditions.Select(each => each.Sql(command)))}) as chosen";
 
     /// <summary>Skips the rows that the caller did not read, and ignores an error among them.</summary>
     private static async ValueTask CloseAsync(NpgsqlDataReader reader) =>
@@ -247,7 +272,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         Bound(descending ? "<=" : ">=", from);
         Bound(">=", prefix.Length > 0 ? prefix : null);
         Bound("<", TextRange.EndOf(prefix));
-        command.CommandText = $"select key, document from {target.View}{where} order by key {(descending ? "desc" : "asc")} limit $1";
+        command.CommandText = $"select key, document from {From(command)}{where} order by key {(descending ? "desc" : "asc")} limit $1";
 
         void Bound(string comparison, string? key)
         {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;
@@ -33,33 +32,6 @@ internal sealed class PreviousDocuments<TDocument>(
             return true;
         Volatile.Write(ref _ownIn, layout);
         return false;
-    }
-
-    /// <summary>For queries that can only run as SQL.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: a document gets the value of a property only when it is
-    /// read.</exception>
-    internal async ValueTask RequireAsync(IReadOnlyList<DocumentProperty> properties, CancellationToken cancellationToken)
-    {
-        if (properties.Count == 0 || !await MayBeShownAsync(cancellationToken).ConfigureAwait(false))
-            return;
-        foreach (var property in properties)
-        {
-            var lacking = $"select key, document from {target.View} where {property.Limited($"document #>> {property.Path} is null")}";
-            if (await model.ReadAsync(command => command.CommandText = lacking, cancellationToken)
-                .AnyAsync(row => HasValue(row.Value, property), cancellationToken).ConfigureAwait(false))
-            {
-                throw new DaybookException(ErrorCode.Unavailable,
-                    $"Projection {target.Build.Projection} shows the documents of its previous version, whose JSON lacks " +
-                    $"'{string.Join('.', property.Names)}'. Try again when it is built, or use Query() instead of InPostgres().");
-            }
-        }
-    }
-
-    private bool HasValue(TDocument document, DocumentProperty property)
-    {
-        var value = JsonSerializer.SerializeToElement(document, target.Json);
-        return Array.TrueForAll(property.Names, name => value.ValueKind == JsonValueKind.Object && value.TryGetProperty(name, out value))
-            && value.ValueKind != JsonValueKind.Null;
     }
 
     private void Fill(NpgsqlCommand command)

@@ -12,20 +12,36 @@ internal static class PropertySql
     internal const string HasTenant = "key >= '@tenant:' and key < '@tenant;'";
 
     /// <summary>The value to compare and sort by. A time is its ticks since 1970.</summary>
-    internal static string Value(QueryProperty property)
+    internal static string Value(QueryProperty property, string owner = "document") => Value(Text(property, owner), property.Kind);
+
+    internal static string Text(QueryProperty property, string owner = "document") => $"({owner} #>> {PathOf(property)})";
+
+    internal static string Json(QueryProperty property, string owner = "document") => $"({owner} #> {PathOf(property)})";
+
+    /// <param name="text">An ISO 8601 date or time.</param>
+    /// <param name="name">See <see cref="QueryTerm.DatePart"/>.</param>
+    internal static string DatePart(string text, string name) => name switch
     {
-        var path = DocumentProperty.PathOf(property.Path);
-        var text = $"(document #>> {path})";
-        return property.Kind switch
-        {
-            QueryValueKind.Text => DocumentProperty.TextAt(path),
-            QueryValueKind.Number => DocumentProperty.CastAt(path, "numeric"),
-            QueryValueKind.Instant => $"(({Seconds(text)} - {Offset(text)}) * 10000000 + {Fraction(text)})",
-            _ => $"(({Seconds(text)}) * 10000000 + {Fraction(text)})",
-        };
-    }
+        nameof(DateTime.Date) => Value($"(left({text}, 10) || 'T00:00:00')", QueryValueKind.ClockTime),
+        nameof(DateTime.DayOfWeek) => DatePart(text, "dow"),
+        nameof(DateTime.DayOfYear) => DatePart(text, "doy"),
+        _ => $"date_part('{name}', left({text}, 19)::timestamp)::numeric",
+    };
 
     internal static string Sorted(QuerySort sort) => $"{Value(sort.Property)} {(sort.IsDescending ? "desc" : "asc")}";
+
+    private static string Value(string text, QueryValueKind kind) => kind switch
+    {
+        QueryValueKind.Text => $"({text} collate \"C\")",
+        QueryValueKind.Number => $"({text}::numeric)",
+        QueryValueKind.Instant => $"(({Seconds(text)} - {Offset(text)}) * 10000000 + {Fraction(text)})",
+        _ => $"(({Seconds(text)}) * 10000000 + {Fraction(text)})",
+    };
+
+    private static string PathOf(QueryProperty property) => $"'{{{string.Join(',', property.Path.Select(Quoted))}}}'";
+
+    private static string Quoted(string name) =>
+        $"\"{name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}\"";
 
     /// <summary>A cast to a timestamp depends on the session and rounds to microseconds, so the digits are read by position.</summary>
     private static string Seconds(string text)

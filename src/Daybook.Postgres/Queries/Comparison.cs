@@ -2,8 +2,8 @@ namespace Daybook.Postgres.Queries;
 
 /// <summary>The operators for comparing a document property with a value in a query.</summary>
 /// <remarks>
-/// Numbers are compared numerically, times chronologically, and everything else as text by Unicode code point. A <see cref="TimeSpan"/> or
-/// <see cref="Version"/> can only be compared for equality, because its text sorts in another order.
+/// Values compare as in C#, and texts by Unicode code point. What <c>Query()</c> cannot sort by, such as a <see cref="TimeSpan"/>, can only
+/// be compared for equality.
 /// </remarks>
 public enum Comparison
 {

@@ -83,9 +83,8 @@ public abstract partial class ProjectionCompliance
         var query = (await OpenSinkAsync()).ReadModel(new OfferProjection()).Query();
         await ExpectPagesAsync("", query.Where(o => o.IsNew).OrderBy(o => o.Price));
 
-        await ExpectUnsupportedAsync("not supported", query.Where(o => o.IsNew || o.Price > o.Stars));
-        await ExpectUnsupportedAsync("not supported", query.Where(o => o.Price > o.Stars));
-        await ExpectUnsupportedAsync("not supported", query.Where(o => o.Title!.EndsWith('a')));
+        await ExpectUnsupportedAsync("not supported", query.Where(o => o.IsNew || Path.HasExtension(o.Title)));
+        await ExpectUnsupportedAsync("not supported", query.Where(o => o.Title!.Reverse().First() == 'a'));
         await ExpectUnsupportedAsync("not a property", query.Where(o => (int)o.Price == 1));
         await ExpectUnsupportedAsync("not a property", query.OrderBy(o => o.Price * 2));
         await ExpectUnsupportedAsync("Length is not serialized", query.OrderBy(o => o.Title!.Length));

@@ -72,6 +72,34 @@ public sealed class SqliteIndexTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Indexes_of_words_and_elements_are_built_and_follow_a_release_without_them()
+    {
+        await WriteAsync(_books.Sink, new Plain(), Enumerable.Range(0, 6000).Select(i => Numbered(i) with { Parts = [i, i + 1] }));
+        await using var sink = _books.Open();
+        await WriteAsync(sink, new Searched(), []);
+        await IndexedAsync(sink);
+        var json = """{"Id":"1234 Étoile","State":0,"Customer":0,"At":"2030-01-01T00:00:00Z","Parts":[1234]}""";
+        _books.Sql($"UPDATE projection_orders_v1 SET document = '{json}', " +
+            $"checksum = {SqliteChecksum.Of("0", Encoding.UTF8.GetBytes(json))} WHERE key = '0'");
+        var all = sink.ReadModel(new Searched()).Query();
+        static async Task ExpectAsync(string keys, DocumentQuery<Order> query) =>
+            Assert.Equal(keys, string.Join(' ', (await query.PageAsync(9)).Items.Select(item => item.Key)));
+        async Task FindAsync()
+        {
+            await ExpectAsync("0 1234", all.Search("1234", o => o.Id));
+            await ExpectAsync("0", all.Search("eto 123", o => o.Id));
+            await ExpectAsync("0 1233 1234", all.Where(o => o.Parts!.Contains(1234)));
+        }
+
+        await FindAsync();
+        await IndexedAsync(sink);
+
+        Assert.InRange(await CostAsync(sink, FindAsync), 1, 150);
+        await WriteAsync(sink, new Searched(), [Numbered(0)]);
+        await ExpectAsync("1234", all.Search("1234", o => o.Id));
+    }
+
+    [Fact]
     public async Task Damaged_document_fails_queries_instead_of_missing_from_them()
     {
         await WriteAsync(_books.Sink, new Plain(), Enumerable.Range(0, 4).Select(Numbered));
@@ -162,7 +190,7 @@ public sealed class SqliteIndexTests(ITestOutputHelper output) : IAsyncLifetime
         }
     }
 
-    private sealed record Order(string Id, int State, int Customer, DateTimeOffset At);
+    private sealed record Order(string Id, int State, int Customer, DateTimeOffset At, int[]? Parts = null);
 
     [Projection("orders")]
     private class Plain : IDocumentProjection<Order>
@@ -181,6 +209,16 @@ public sealed class SqliteIndexTests(ITestOutputHelper output) : IAsyncLifetime
             indexes.ByDescending(o => o.At);
             indexes.By(o => o.Customer);
             indexes.By(o => o.State).ThenByDescending(o => o.At);
+        }
+    }
+
+    [Projection("orders")]
+    private sealed class Searched : Plain, IIndexedProjection<Order>
+    {
+        public void DeclareIndexes(DocumentIndexes<Order> indexes)
+        {
+            indexes.ByWords(o => o.Id);
+            indexes.ByEach(o => o.Parts);
         }
     }
 

@@ -32,7 +32,9 @@ public sealed class ConverterTests(SharedPostgres postgres) : IAsyncLifetime
         Assert.Equal("a", await KeysAsync(q.Where(o => o.Status, Comparison.NotEqual, Status.Paid)));
         Assert.Equal("c", await KeysAsync(q.Where(o => o.Maybe, Comparison.Equal, Status.Paid)));
         Assert.Equal("a b", await KeysAsync(q.Where(o => o.Maybe, Comparison.Equal, null)));
-        Assert.Equal("a c b", await KeysAsync(q.OrderBy(o => o.Status).OrderBy(o => o.Hex)));
+        Assert.Equal("c b a", await KeysAsync(q.OrderBy(o => o.Status).OrderBy(o => o.Count, descending: true)));
+        Assert.Equal("b c", await KeysAsync(q.OrderBy(o => (int)o.Status, descending: true).Take(2)));
+        Assert.Equal("b", await KeysAsync(q.Where(o => o.IsPast, Comparison.Equal, s_at < DateTimeOffset.UtcNow).Where($"key = {"b"}")));
         Assert.Equal("a b c", await KeysAsync(q.OrderBy(o => o.Status)));
         Assert.Equal("b", await KeysAsync(
             q.Where(o => o.Status, Comparison.Equal, Status.Paid).Where(o => o.Plain, Comparison.Equal, Status.Paid)));
@@ -89,8 +91,7 @@ public sealed class ConverterTests(SharedPostgres postgres) : IAsyncLifetime
             () => q.Where(FormattableStringFactory.Create(formats[0], "a")),
             () => q.Where(FormattableStringFactory.Create(formats[1], "a")),
             () => q.Where(o => o.Name, (Comparison)99, "a"),
-            () => q.OrderBy(o => (int)o.Status), () => q.Where(o => (int)o.Named, Comparison.Equal, 1),
-            () => q.Where(o => o.IsPast, Comparison.Equal, true),
+            () => q.OrderBy(o => o.Hex), () => q.Where(o => (int)o.Named, Comparison.Equal, 1),
             () => q.Where(o => o.Named, Comparison.Equal, 1).Where(o => o.Hex, Comparison.Equal, -1),
         })
             Assert.Equal(ErrorCode.InvalidArgument, Assert.Throws<DaybookException>(ask).Code);

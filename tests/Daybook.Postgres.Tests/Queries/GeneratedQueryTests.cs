@@ -98,17 +98,12 @@ public sealed class GeneratedQueryTests(SharedPostgres postgres) : IAsyncLifetim
     }
 
     [SkippableFact(typeof(MissingToolException))]
-    public async Task SQL_on_a_previous_version_fails_only_for_a_member_whose_value_the_JSON_lacks()
+    public async Task SQL_on_a_previous_version_sees_the_defaults_of_new_members()
     {
-        var bills = (await FillAsync(Previous, 10)).Model.InPostgres();
+        var bills = (await FillAsync(Previous, 10)).Model.InPostgres().Where($"key >= {"00004"}");
 
-        var counted = await Assert.ThrowsAsync<DaybookException>(
-            async () => await bills.Where(o => o.IsArchived, Comparison.Equal, false).CountAsync());
-        var sorted = await Assert.ThrowsAsync<DaybookException>(async () => await bills.OrderBy(o => o.Rank).ToListAsync());
-
-        Assert.All([counted, sorted], error => Assert.Equal(ErrorCode.Unavailable, error.Code));
-        Assert.Contains("'IsArchived'", counted.Message, StringComparison.Ordinal);
-        Assert.Equal(3, await bills.Where(o => o.Id, Comparison.Below, 3).Where(o => o.Remark, Comparison.Equal, null).CountAsync());
+        Assert.Equal(6, await bills.Where(o => o.IsArchived, Comparison.Equal, false).CountAsync());
+        Assert.Equal([9, 8], await bills.OrderBy(o => o.Twice, descending: true).Take(2).Select(row => row.Value.Id).ToListAsync());
     }
 
     private static async Task<List<int>> IdsAsync(DocumentQuery<Bill> query)

@@ -41,6 +41,20 @@ public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
             orders.Where(o => o.At, Comparison.AtMost, new DateTimeOffset(2026, 1, 2, 1, 0, 0, TimeSpan.FromHours(2)))));
         Assert.Equal("d", await KeysAsync(orders.Where(o => o.Customer, Comparison.Equal, new Customer("zoe"))));
         Assert.Equal("b d", await KeysAsync(orders.Where(o => o.Tags, Comparison.Equal, ["x", "y"])));
+        Assert.Equal("a c", await KeysAsync(orders.Where(o => o.Tags, Comparison.NotEqual, ["x", "y"])));
+        Assert.Equal("a d", await KeysAsync(orders.Where(o => o.Currency, Comparison.Above, "EUR")));
+        Assert.Equal("b", await KeysAsync(orders.Where(o => o.State, Comparison.Above, State.Open)));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Sorting_or_filtering_after_Take_is_refused()
+    {
+        var dearest = (await FilledAsync()).OrderBy(o => o.Total, descending: true).Take(2);
+
+        Assert.StartsWith("OrderBy cannot follow Take", Refused(() => dearest.OrderBy(o => o.Currency)), StringComparison.Ordinal);
+        Assert.StartsWith("Where cannot follow Take", Refused(() => dearest.Where($"key = {"a"}")), StringComparison.Ordinal);
+        Assert.StartsWith("Where cannot follow Take", Refused(() => dearest.Where(o => o.IsGift, Comparison.Equal, true)),
+            StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -77,6 +91,7 @@ public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
         Assert.Contains("Index Cond", await PlanAsync(orders.Where(o => o.Total, Comparison.AtLeast, 9m)), StringComparison.Ordinal);
         Assert.Contains("Index Cond", await PlanAsync(orders.Where(o => o.Address!.City, Comparison.Equal, "Rome")),
             StringComparison.Ordinal);
+        Assert.Contains("Index Cond", await PlanAsync(orders.Where(o => o.Tags, Comparison.Equal, ["x"])), StringComparison.Ordinal);
         Assert.DoesNotContain("Index Cond", await PlanAsync(orders.Where(o => o.Day, Comparison.Equal, default(DateOnly))),
             StringComparison.Ordinal);
     }
@@ -165,7 +180,8 @@ public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
         return sink.ReadModel(new Orders()).InPostgres();
     }
 
-    private Task<string> PlanAsync(PostgresQuery<Order> query) => PlanAsync(query.Fill);
+    private async Task<string> PlanAsync(PostgresQuery<Order> query) =>
+        await PlanAsync((await query.StatementAsync((PostgresReadModel<Order>)_sinks.Open(_database).ReadModel(new Orders()), default))!);
 
     private async Task<string> PlanAsync(Action<NpgsqlCommand> fill)
     {
@@ -226,7 +242,8 @@ public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
     [Projection("orders")]
     private sealed class Orders : IDocumentProjection<Order>, IIndexedDocuments<Order>
     {
-        public IEnumerable<Expression<Func<Order, object?>>> Indexed => [o => o.Currency, o => o.Total, o => o.Address!.City];
+        public IEnumerable<Expression<Func<Order, object?>>> Indexed =>
+            [o => o.Currency, o => o.Total, o => o.Address!.City, o => o.Tags];
 
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => [((Order)projected.Body).Id];
 

@@ -23,6 +23,10 @@ public sealed class TenantQueryTests(SharedPostgres postgres)
 
         using var entered = book.EnterTenant("north");
         Assert.Equal(["jar/a", "jar/b"], (await query.PageAsync(9)).Items.Select(pair => pair.Key));
+        var groups = await query.Where(o => o.Amount * o.Amount > 0).GroupBy(o => o.Amount).SelectAsync(g => g.Count());
+        var joined = await query.Join(book.ReadModel<JarLevel>(), _ => "jar/b", (_, other) => other?.Changes).PageAsync(9);
+        Assert.Equal([1, 1], groups);
+        Assert.Equal([1, 1], joined.Items.Select(pair => pair.Value));
         var error = await Assert.ThrowsAsync<DaybookException>(async () => await inSql.CountAsync());
         Assert.Contains("tenant's scope", error.Message, StringComparison.Ordinal);
     }

@@ -5,8 +5,7 @@ namespace Daybook.Projections;
 /// The cursor needs no escaping in a URL. It is not encrypted, and contains the key and the sort values of the last item, with long texts
 /// shortened.
 /// </remarks>
-/// <typeparam name="TDocument">The document type.</typeparam>
+/// <typeparam name="TDocument">The document type, or what the query selects.</typeparam>
 /// <param name="Items">The documents with their keys, in the order of the query.</param>
 /// <param name="Next">The cursor for the next page; null on the last page.</param>
-public sealed record DocumentPage<TDocument>(IReadOnlyList<KeyValuePair<string, TDocument>> Items, string? Next)
-    where TDocument : class;
+public sealed record DocumentPage<TDocument>(IReadOnlyList<KeyValuePair<string, TDocument>> Items, string? Next);

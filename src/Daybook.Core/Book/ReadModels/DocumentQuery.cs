@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Linq.Expressions;
+using System.Text.Json;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Projections.Queries;
@@ -11,14 +12,14 @@ namespace Daybook.Projections;
 /// Every read model store gives the same results. As in LINQ, the lambdas are evaluated, and checked, each time the query runs.
 /// </remarks>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed class DocumentQuery<TDocument>
+public sealed partial class DocumentQuery<TDocument>
     where TDocument : class
 {
     private const int MaxPageSize = 1000;
 
     private readonly IReadModel<TDocument> _model;
     private readonly string? _keyPrefix;
-    private readonly ImmutableList<LambdaExpression> _conditions;
+    private readonly ImmutableList<Func<JsonSerializerOptions, TranslatedFilter[]>> _conditions;
     private readonly ImmutableList<(LambdaExpression Property, bool IsDescending)> _order;
 
     /// <param name="model">The read model.</param>
@@ -28,17 +29,37 @@ public sealed class DocumentQuery<TDocument>
     {
     }
 
-    private DocumentQuery(IReadModel<TDocument> model, string? keyPrefix, ImmutableList<LambdaExpression> conditions,
-        ImmutableList<(LambdaExpression Property, bool IsDescending)> order) =>
-        (_model, _keyPrefix, _conditions, _order) = (model, keyPrefix, conditions, order);
+    private DocumentQuery(IReadModel<TDocument> model, string? keyPrefix,
+        ImmutableList<Func<JsonSerializerOptions, TranslatedFilter[]>> conditions,
+        ImmutableList<(LambdaExpression Property, bool IsDescending)> order)
+    {
+        _model = model;
+        _keyPrefix = keyPrefix;
+        _conditions = conditions;
+        _order = order;
+    }
+
+    private DocumentQuery<TDocument> Unsorted => new(_model, _keyPrefix, _conditions, []);
 
     /// <summary>Filters the documents by a condition. If you call it several times, a document must meet all the conditions.</summary>
-    /// <param name="condition">Comparisons of a property with a value, <c>values.Contains(o.State)</c> and
-    /// <c>o.Name.StartsWith(text, StringComparison.Ordinal)</c>, joined by <c>&amp;&amp;</c> and <c>||</c>.</param>
+    /// <param name="condition">May use properties, operators, the methods of texts, numbers and times, <c>Contains</c>, <c>Any</c>,
+    /// <c>All</c> and <c>Count</c> on lists, and the keys of dictionaries.</param>
     public DocumentQuery<TDocument> Where(Expression<Func<TDocument, bool>> condition)
     {
         ArgumentNullException.ThrowIfNull(condition);
-        return new(_model, _keyPrefix, _conditions.Add(condition), _order);
+        return Filtered(json => new QueryLambda(condition, json).ToFilters());
+    }
+
+    /// <summary>Keeps the documents in which each word of a text starts a word of some properties, ignoring case and accents.</summary>
+    /// <remarks><see cref="DocumentIndexes{TDocument}.ByWords"/> with the same properties declares an index for it.</remarks>
+    /// <param name="text">Up to 1,000 characters and 32 words. It has no operators. Null or white space keeps all documents.</param>
+    /// <param name="properties">The texts to search; at least one.</param>
+    public DocumentQuery<TDocument> Search(string? text, params Expression<Func<TDocument, string?>>[] properties)
+    {
+        ArgumentNullException.ThrowIfNull(properties);
+        if (properties.Length == 0)
+            throw new ArgumentException("Name the properties to search, as in Search(text, o => o.Title).", nameof(properties));
+        return Filtered(json => QuerySearch.Translate(text, properties, json));
     }
 
     /// <summary>Lets the query lack recent commands, see <see cref="IReadModel{TDocument}.AllowStale"/>.</summary>
@@ -129,41 +150,8 @@ public sealed class DocumentQuery<TDocument>
         return await Prepare(model).CountAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Sums a property of the matching documents, ignoring nulls. Returns 0 if no document matches.</summary>
-    /// <exception cref="DaybookException">As for <see cref="CountAsync"/>.</exception>
-    /// <exception cref="ArgumentException">A lambda is not supported.</exception>
-    /// <exception cref="OverflowException">The sum is too large for its type.</exception>
-    public async ValueTask<decimal> SumAsync(Expression<Func<TDocument, decimal?>> property, CancellationToken cancellationToken = default)
-    {
-        var (query, sum) = await PrepareSumAsync(property, cancellationToken).ConfigureAwait(false);
-        return await query.SumAsync(sum, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <inheritdoc cref="SumAsync(Expression{Func{TDocument, decimal?}}, CancellationToken)"/>
-    public async ValueTask<long> SumAsync(Expression<Func<TDocument, long?>> property, CancellationToken cancellationToken = default)
-    {
-        var (query, sum) = await PrepareSumAsync(property, cancellationToken).ConfigureAwait(false);
-        return (long)await query.SumAsync(sum, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Sums a floating-point property of the matching documents.</summary>
-    /// <remarks>Rounding depends on the order of addition, so the documents are read and added in key order.</remarks>
-    /// <exception cref="DaybookException">As for <see cref="CountAsync"/>.</exception>
-    /// <exception cref="ArgumentException">A lambda is not supported.</exception>
-    public async ValueTask<double> SumAsync(Expression<Func<TDocument, double?>> property, CancellationToken cancellationToken = default)
-    {
-        var (query, sum) = await PrepareSumAsync(property, cancellationToken).ConfigureAwait(false);
-        return await query.AddAsync(sum, value => (double)value, cancellationToken).ConfigureAwait(false);
-    }
-
-    private async ValueTask<(PreparedQuery<TDocument> Query, TranslatedSum Sum)> PrepareSumAsync(
-        LambdaExpression property, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(property);
-        var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
-        var unsorted = new DocumentQuery<TDocument>(_model, _keyPrefix, _conditions, []);
-        return (unsorted.Prepare(model), new QueryLambda(property, model.Json).ToSum());
-    }
+    internal DocumentQuery<TDocument> Filtered(Func<JsonSerializerOptions, TranslatedFilter[]> condition) =>
+        new(_model, _keyPrefix, _conditions.Add(condition), _order);
 
     private static void CheckSize(int size)
     {
@@ -193,9 +181,10 @@ public sealed class DocumentQuery<TDocument>
     private TenantScope ScopeOf(IQueryableReadModel<TDocument> model) => model is TenantReadModel<TDocument> own ? own.Scope
         : _model is InjectedReadModel<TDocument> or AmbientReadModel<TDocument> ? default : AmbientTenant.Innermost;
 
-    private PreparedQuery<TDocument> Prepare(IQueryableReadModel<TDocument> model) => new(
-        model, _keyPrefix,
-        [.. _conditions.SelectMany(condition => new QueryLambda(condition, model.Json).ToFilters())],
+    private TranslatedFilter[] Filters(JsonSerializerOptions json) => [.. _conditions.SelectMany(condition => condition(json))];
+
+    internal PreparedQuery<TDocument> Prepare(IQueryableReadModel<TDocument> model) => new(
+        model, _keyPrefix, Filters(model.Json),
         [.. _order.Select(sort => new QueryLambda(sort.Property, model.Json).ToSort(sort.IsDescending))]);
 
     private async ValueTask<IQueryableReadModel<TDocument>> ModelAsync(CancellationToken cancellationToken)

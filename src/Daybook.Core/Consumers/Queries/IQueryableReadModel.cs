@@ -25,6 +25,10 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     [Experimental("DAYBOOK900")]
     bool SupportsChoices => false;
 
+    /// <summary>Whether it evaluates <see cref="QueryPlan.Conditions"/>. If false (the default), Daybook checks them itself.</summary>
+    [Experimental("DAYBOOK900")]
+    bool SupportsTerms => false;
+
     /// <summary>
     /// Returns one page of query results: up to <paramref name="limit"/> matching documents in sort order, following the cursor
     /// <paramref name="after"/>.
@@ -50,8 +54,15 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         new QueryScan<TDocument>(this, Json, plan).CountAsync(cancellationToken);
 
-    /// <summary>Sums a numeric property of the matching documents, skipping nulls.</summary>
-    /// <returns>Null to let the caller add them up. That is required if <see cref="decimal"/> could round a partial sum.</returns>
+    /// <summary>Groups the matching documents, and returns the first groups in the order of their first document's key.</summary>
+    /// <param name="plan">The query.</param>
+    /// <param name="keys">The values that the documents of a group share. Without any, all documents are one group.</param>
+    /// <param name="totals">What to compute for each group.</param>
+    /// <param name="limit">The maximum number of groups.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <returns>The first document and the totals of each group. Null to let the caller group them. That is required
+    /// if <see cref="decimal"/> could round a partial sum.</returns>
     [Experimental("DAYBOOK900")]
-    ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default) => default;
+    ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan, IReadOnlyList<QueryTerm> keys,
+        IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default) => default;
 }

@@ -8,15 +8,18 @@ internal static class JsonConditions
 {
     public static Predicate<JsonElement> Of(QueryPlan plan) => All([Of(plan.Filters), .. plan.Choices.Select(Of)]);
 
-    public static string? TextAt(JsonElement value, QueryProperty property)
+    public static string? TextAt(JsonElement value, QueryProperty property) => QueryValue.TextOf(At(value, property));
+
+    /// <summary>Returns an undefined element if the property is missing.</summary>
+    public static JsonElement At(JsonElement value, QueryProperty property)
     {
         foreach (var name in property.Path)
         {
             if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(name, out var member))
-                return null;
+                return default;
             value = member;
         }
-        return QueryValue.TextOf(value);
+        return value;
     }
 
     public static QueryValue Parse(string? text, QueryProperty property) => QueryValue.Parse(text, property.Kind)
@@ -52,7 +55,7 @@ internal static class JsonConditions
 
     private static Predicate<JsonElement> All(Predicate<JsonElement>[] tests) => root => Array.TrueForAll(tests, holds => holds(root));
 
-    private static bool Holds(QueryValue left, ExpressionType comparison, QueryValue right) => comparison switch
+    public static bool Holds(QueryValue left, ExpressionType comparison, QueryValue right) => comparison switch
     {
         ExpressionType.Equal => left == right,
         ExpressionType.NotEqual => left != right,

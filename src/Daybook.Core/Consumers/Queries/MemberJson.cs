@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Core.Model;
@@ -33,6 +34,12 @@ internal sealed record MemberJson(MemberInfo Used, JsonTypeInfo Owner, JsonPrope
         : Written is not PropertyInfo { GetMethod: { } getter } || getter.IsDefined(typeof(CompilerGeneratedAttribute))
             || Attribute.IsDefined(Written, typeof(DerivedValueAttribute));
 
+    /// <summary>Whether reading a document puts the value from the JSON into the member, and no code can replace it.</summary>
+    public bool IsAssignedPlainly => Property is { AssociatedParameter: null or { IsMemberInitializer: true }, Set: not null }
+        && (Property.ObjectCreationHandling ?? Owner.PreferredPropertyObjectCreationHandling
+            ?? Owner.Options.PreferredObjectCreationHandling) == JsonObjectCreationHandling.Replace
+        && (Written as PropertyInfo)?.SetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) != false;
+
     /// <summary>After a cast to a base type or an interface, the same name may mean a hidden or explicitly implemented member.</summary>
     private bool IsSameMember
     {
@@ -58,6 +65,19 @@ internal sealed record MemberJson(MemberInfo Used, JsonTypeInfo Owner, JsonPrope
     public object? ValueIn(object? owner) => !Used.DeclaringType!.IsInstanceOfType(owner) ? null
         : Used is PropertyInfo property ? property.GetValue(owner, BindingFlags.DoNotWrapExceptions, null, null, null)
         : ((FieldInfo)Used).GetValue(owner);
+
+    /// <summary>The member of an object whose JSON has only this value; null if that cannot be read.</summary>
+    public object? ReadWith(JsonElement value)
+    {
+        try
+        {
+            return ValueIn(JsonSerializer.Deserialize($"{{\"{JsonEncodedText.Encode(Property.Name)}\":{value.GetRawText()}}}", Owner));
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>An override does not inherit the attributes of its base.</summary>
     private bool IsWrittenAlikeBy(Type derived) => Find(Used, Owner.Options.GetTypeInfo(derived)) is { IsAlwaysWritten: true } other

@@ -1,6 +1,6 @@
 namespace Daybook.Projections.Queries;
 
-/// <summary>What casts between numbers, characters and enums do to values. Daybook.Postgres compiles this file too.</summary>
+/// <summary>What casts between numbers, characters and enums do to values.</summary>
 internal static class NumberCasts
 {
     public static bool IsNumber(Type type) => Type.GetTypeCode(type) is >= TypeCode.Char and <= TypeCode.Decimal;
@@ -18,7 +18,7 @@ internal static class NumberCasts
         var (from, to) => RangeOf(to).Min <= RangeOf(from).Min && RangeOf(from).Max <= RangeOf(to).Max ? double.PositiveInfinity : 0,
     };
 
-    private static (long Min, ulong Max) RangeOf(TypeCode integer) => integer switch
+    public static (long Min, ulong Max) RangeOf(TypeCode integer) => integer switch
     {
         TypeCode.SByte => (sbyte.MinValue, (ulong)sbyte.MaxValue),
         TypeCode.Byte => (0, byte.MaxValue),

@@ -14,11 +14,12 @@ internal static class PlainCollections
         typeof(List<>), typeof(ImmutableArray<>), typeof(ImmutableList<>), typeof(ReadOnlyCollection<>), typeof(Collection<>),
     ];
 
+    public static bool IsList(Type type) => type.IsArray || (type.IsGenericType && s_lists.Contains(type.GetGenericTypeDefinition()));
+
     public static bool UseEquals(object collection, Type element)
     {
         var type = collection.GetType();
-        return collection is Array || (type.IsGenericType && s_lists.Contains(type.GetGenericTypeDefinition()))
-            || type.Namespace == "System.Linq" || type.IsDefined(typeof(CompilerGeneratedAttribute), false)
+        return IsList(type) || type.Namespace == "System.Linq" || type.IsDefined(typeof(CompilerGeneratedAttribute), false)
             || HasDefaultComparer(collection, element);
     }
 

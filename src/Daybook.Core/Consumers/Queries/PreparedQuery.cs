@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Runtime.CompilerServices;
 
 namespace Daybook.Projections.Queries;
@@ -27,8 +26,11 @@ internal sealed class PreparedQuery<TDocument>
         {
             Filters = [.. bySink[true].Where(filter => filter.Stored.Count == 1).SelectMany(filter => filter.Stored[0])],
             Choices = [.. bySink[true].Where(filter => filter.Stored.Count != 1).Select(filter => new QueryChoice(filter.Stored))],
+            Conditions = !model.SupportsTerms ? []
+                : [.. from filter in filters where filter.Term is not null select new QueryCondition(filter.Term!, filter.Test)],
         };
-        _tests = [.. bySink[true].Where(filter => !filter.IsExact).Concat(bySink[false]).Select(filter => filter.Test)];
+        var unsettled = bySink[true].Where(filter => !filter.IsExact || (filter.Term is not null && !model.SupportsTerms));
+        _tests = [.. unsettled.Concat(bySink[false]).Select(filter => filter.Test)];
         _readers = [.. order.Select(sort => sort.Read)];
     }
 
@@ -36,6 +38,9 @@ internal sealed class PreparedQuery<TDocument>
     public QueryPlan Declared { get; }
 
     public bool RunsInSink => _tests.Length == 0 && Array.TrueForAll(_readers, read => read is null);
+
+    /// <summary>What the sink gets.</summary>
+    public QueryPlan Stored => _stored;
 
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
         QueryPosition? after, int limit, CancellationToken cancellationToken)
@@ -69,25 +74,14 @@ internal sealed class PreparedQuery<TDocument>
         return await scan.CountAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The sum that C# gives for the documents in key order. The query has no sort keys.</summary>
-    public async ValueTask<decimal> SumAsync(TranslatedSum sum, CancellationToken cancellationToken) =>
-        _tests.Length == 0 && sum.Stored is { } property
-        && await _model.SumAsync(_stored, property, cancellationToken).ConfigureAwait(false) is { } stored
-            ? stored
-            : await AddAsync(sum, value => value is long whole ? whole : (decimal)value, cancellationToken).ConfigureAwait(false);
+    /// <summary>Returns null unless the sink can group the documents. The query has no sort keys.</summary>
+    public ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(
+        QueryTerm[] keys, QueryTotal[] totals, int limit, CancellationToken cancellationToken) =>
+        _tests.Length == 0 ? _model.GroupAsync(_stored, keys, totals, limit, cancellationToken) : default;
 
-    /// <summary>Adds up in this process, in key order, which makes rounding repeatable.</summary>
-    public async ValueTask<T> AddAsync<T>(TranslatedSum sum, Func<object, T> number, CancellationToken cancellationToken)
-        where T : INumberBase<T>
-    {
-        var (scan, total) = (await NarrowedScanAsync(null, cancellationToken).ConfigureAwait(false), T.Zero);
-        await foreach (var document in scan.DocumentsAsync(cancellationToken).ConfigureAwait(false))
-        {
-            if (sum.Read(document) is { } value)
-                total += number(value);
-        }
-        return total;
-    }
+    /// <summary>The matching documents in key order, from one read.</summary>
+    public async ValueTask<IAsyncEnumerable<TDocument>> DocumentsAsync(CancellationToken cancellationToken) =>
+        (await NarrowedScanAsync(null, cancellationToken).ConfigureAwait(false)).DocumentsAsync(cancellationToken);
 
     /// <summary>Returns null unless the document exists and matches, so that a forged cursor learns nothing about others.</summary>
     public async ValueTask<QueryPosition?> PositionOfAsync(string key, CancellationToken cancellationToken) =>
@@ -113,7 +107,7 @@ internal sealed class PreparedQuery<TDocument>
     /// <summary>Lets the sink's conditions and indexes narrow the scan. Either way, the result comes from one read.</summary>
     private async ValueTask<QueryScan<TDocument>> NarrowedScanAsync(QueryPosition? afterKey, CancellationToken cancellationToken)
     {
-        if (_stored.Filters.Count + _stored.Choices.Count == 0)
+        if (_stored.Filters.Count + _stored.Choices.Count + _stored.Conditions.Count == 0)
             return Scan(null);
         var rows = await _model.FindAsync(_stored with { Order = [] }, afterKey, MaxCandidates + 1, cancellationToken)
             .ConfigureAwait(false);

@@ -7,7 +7,7 @@ namespace Daybook.Projections.Queries;
 /// <summary>How one property is serialized, including its own converter, and how its values therefore compare.</summary>
 internal sealed class PropertyForm
 {
-    private static readonly ConditionalWeakTable<JsonPropertyInfo, PropertyForm> s_known = [];
+    private static readonly ConditionalWeakTable<object, PropertyForm> s_known = [];
 
     private static readonly Type[] s_oneText =
     [
@@ -17,13 +17,12 @@ internal sealed class PropertyForm
 
     private readonly JsonTypeInfo _info;
 
-    private PropertyForm(MemberJson member)
+    private PropertyForm(JsonTypeInfo info, bool hasOwnConverter)
     {
-        var (property, json) = (member.Property, OptionsOf(member));
-        _info = json.GetTypeInfo(property.PropertyType);
-        Type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
-        IsBuiltIn = property.CustomConverter is null && HasBuiltInConverter(_info)
-            && json.TryGetTypeInfo(Type, out var underlying) && HasBuiltInConverter(underlying);
+        _info = info;
+        Type = QueryExpressions.Plain(info.Type);
+        IsBuiltIn = !hasOwnConverter && HasBuiltInConverter(info)
+            && info.Options.TryGetTypeInfo(Type, out var underlying) && HasBuiltInConverter(underlying);
         // A converter may write a time as a number, or a number in hexadecimal.
         var (sample, kind, plain) = PropertySamples.Typical(Type);
         var written = sample is null ? default : TryWrite(sample);
@@ -31,9 +30,10 @@ internal sealed class PropertyForm
         Kind = written.ValueKind == JsonValueKind.Number ? QueryValueKind.Number : isPlain ? kind : QueryValueKind.Text;
         HasOrder = isPlain || Kind == QueryValueKind.Number || Type == typeof(string);
         KeepsOrder = HasOrder && (IsBuiltIn || SortsSamples());
-        KeepsNull = (Type == property.PropertyType && Type.IsValueType) || QueryValue.TextOf(TryWrite(null)) is null;
+        KeepsNull = (Type == info.Type && Type.IsValueType) || QueryValue.TextOf(TryWrite(null)) is null;
         AllowsNaN = PropertySamples.NaN(Type) is { } notANumber && QueryValue.TextOf(TryWrite(notANumber)) == "NaN";
         IndexKind = sample is null && !IsBuiltIn && Type != typeof(string) && WritesOnlyNumbers() ? QueryValueKind.Number : Kind;
+        HasOneJson = Kind == QueryValueKind.Text || (written.ValueKind == JsonValueKind.Number && !AllowsNaN);
     }
 
     /// <summary>The property's type, without <see cref="Nullable{T}"/>.</summary>
@@ -64,7 +64,30 @@ internal sealed class PropertyForm
 
     public bool AllowsNaN { get; }
 
-    public static PropertyForm Of(MemberJson member) => s_known.GetValue(member.Property, _ => new PropertyForm(member));
+    /// <summary>Whether values that compare as equal are also equal as JSON. Times, and numbers in quotes, are not.</summary>
+    public bool HasOneJson { get; }
+
+    /// <summary>Whether it is an enum that is written by name or number, with a converter of System.Text.Json.</summary>
+    public bool IsPlainEnum => Type.IsEnum && _info.Options.TryGetTypeInfo(Type, out var info) && HasBuiltInConverter(info)
+        && HasBuiltInConverter(_info);
+
+    public bool IsList => _info.Kind == JsonTypeInfoKind.Enumerable;
+
+    /// <summary>Whether it is a dictionary whose keys are texts that are written as they are.</summary>
+    public bool HasPlainKeys => _info.KeyType == typeof(string) && _info.Options.DictionaryKeyPolicy is null
+        && _info.Options.TryGetTypeInfo(typeof(string), out var key) && HasBuiltInConverter(key);
+
+    /// <summary>The form of a list's elements or a dictionary's values; null unless the JSON holds just those.</summary>
+    public PropertyForm? Element => IsBuiltIn && _info is { ElementType: { } type, PolymorphismOptions: null, NumberHandling: null }
+        && _info.Options.ReferenceHandler is null && _info.Options.TryGetTypeInfo(type, out var element) ? Of(element) : null;
+
+    /// <summary>The JSON of an empty collection.</summary>
+    public JsonElement Empty => JsonElement.Parse(IsList ? "[]" : "{}");
+
+    public static PropertyForm Of(MemberJson member) => s_known.GetValue(member.Property,
+        _ => new(OptionsOf(member).GetTypeInfo(member.Property.PropertyType), member.Property.CustomConverter is not null));
+
+    public static PropertyForm Of(JsonTypeInfo type) => s_known.GetValue(type, _ => new(type, hasOwnConverter: false));
 
     /// <summary>Whether equal values of a type cannot differ in any way, as 1.0 and 1.00 or one time in two zones do.</summary>
     public static bool HasOneText(Type type) => IsInteger(type) || s_oneText.Contains(type);

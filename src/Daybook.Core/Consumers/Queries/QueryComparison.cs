@@ -118,21 +118,24 @@ internal sealed class QueryComparison(QueryMember member, ExpressionType compari
             ? new QueryFilter(new QueryProperty(member.Path, kind), comparison, text)
             : throw Invalid("the value contains U+0000, or is not in the property's format. Pass another value");
 
-    private JsonElement Write(object operand)
+    private JsonElement Write(object operand) =>
+        Write(Form, operand) is { ValueKind: not (JsonValueKind.Object or JsonValueKind.Array) } written
+            ? written
+            : throw member.Unsupported(
+                $"a {Form.Type.Name} is not a single JSON value. Compare one of its properties, or compare it with null");
+
+    public static JsonElement Write(PropertyForm form, object operand)
     {
         if (operand is string or char)
             WellFormed.Check(operand.ToString()!, "A value in the query");
-        JsonElement written;
         try
         {
-            written = Form.Write(operand);
+            return form.Write(operand);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            throw Invalid($"the value cannot be serialized as a {Form.Type.Name}. Pass a value that a document can hold", error);
+            throw Invalid($"the value cannot be serialized as a {form.Type.Name}. Pass a value that a document can hold", error);
         }
-        return written.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array) ? written : throw member.Unsupported(
-            $"a {Form.Type.Name} is not a single JSON value. Compare one of its properties, or compare it with null");
     }
 
     /// <summary>The error for a value, which may come from a client.</summary>

@@ -14,12 +14,15 @@ internal sealed record QueryList(MethodCallExpression Call, Expression Source, E
 {
     private const int MaxValues = 10_000;
 
-    private bool IsSpan => Call.Method.DeclaringType == typeof(MemoryExtensions);
+    public bool IsSpan => Call.Method.DeclaringType == typeof(MemoryExtensions);
+
+    /// <summary>False for an application's own extension method.</summary>
+    public bool IsOfFramework => Call.Object is not null || KnownTypes.IsOfFramework(Call.Method.DeclaringType!);
 
     /// <summary>Returns null for any other call.</summary>
     public static QueryList? Of(MethodCallExpression call)
     {
-        Expression[] parts = call.Object is { } owner ? [owner, .. call.Arguments] : [.. call.Arguments];
+        var parts = QueryExpressions.PartsOf(call);
         if (call.Method.Name != nameof(Enumerable.Contains) || parts.Length is not (2 or 3))
             return null;
         // Since C# 14, Contains on an array is a call on a span, which expression trees cannot evaluate.
@@ -39,13 +42,11 @@ internal sealed record QueryList(MethodCallExpression Call, Expression Source, E
     {
         var values = ValuesOf(source);
         var (contains, hasNull) = (Compile(member, source, comparer, values), Array.IndexOf(values, null) >= 0);
-        var texts = values.Select(value => Convert.ToString(value, CultureInfo.InvariantCulture)).Order(StringComparer.Ordinal);
         var filter = TranslatedFilter.InProcess(
             new QueryFilter(new QueryProperty(member.Path, member.Form.Kind), isWanted ? ExpressionType.Equal : ExpressionType.NotEqual,
-                $"in:{string.Join('\0', texts)}"),
+                DeclaredOf(values).Value),
             document => (member.ValueIn(document) is { } value ? contains(value) is true : hasNull) == isWanted);
-        var isPlain = comparer is null && (source is null || PlainCollections.UseEquals(source, Item.Type))
-            && (Call.Object is not null || KnownTypes.IsOfFramework(Call.Method.DeclaringType!));
+        var isPlain = comparer is null && (source is null || PlainCollections.UseEquals(source, Item.Type)) && IsOfFramework;
         if (!isPlain || Equalities(member, values) is not { } equal)
             return filter;
         return filter with
@@ -57,7 +58,14 @@ internal sealed record QueryList(MethodCallExpression Call, Expression Source, E
         };
     }
 
-    private object?[] ValuesOf(object? source)
+    /// <summary>Identifies the values in cursors.</summary>
+    public static QueryFilter DeclaredOf(object?[] values)
+    {
+        var texts = values.Select(value => Convert.ToString(value, CultureInfo.InvariantCulture)).Order(StringComparer.Ordinal);
+        return TranslatedFilter.Mark(ExpressionType.Equal) with { Value = $"in:{string.Join('\0', texts)}" };
+    }
+
+    public object?[] ValuesOf(object? source)
     {
         if (source is null)
             return IsSpan ? [] : throw QueryComparison.Invalid("the collection of Contains is null. Pass an empty one");
@@ -88,24 +96,27 @@ internal sealed record QueryList(MethodCallExpression Call, Expression Source, E
         var filters = new List<QueryFilter>();
         foreach (var value in values)
         {
-            if (EqualityWith(value) is not { } test || new QueryComparison(member, ExpressionType.Equal, value, test).Translate()
-                is not { IsExact: true, Stored: [[var filter]] })
+            if ((value is null ? !QueryExpressions.CanBeNull(Item.Type) : !Item.Type.IsInstanceOfType(value)) // it holds other types too
+                || Equality(Item, Expression.Constant(value, Item.Type)) is not { } test
+                || new QueryComparison(member, ExpressionType.Equal, value, test).Translate()
+                    is not { IsExact: true, Stored: [[var filter]] })
                 return null;
             filters.Add(filter);
         }
         return [.. filters.DistinctBy(filter => filter.Value)];
     }
 
-    private BinaryExpression? EqualityWith(object? value)
+    /// <summary>Returns null unless the type has an <c>==</c> that compares values.</summary>
+    public static BinaryExpression? Equality(Expression left, Expression right)
     {
         try
         {
-            var test = Expression.Equal(Item, Expression.Constant(value, Item.Type));
-            return test.Method is not null || Item.Type.IsValueType ? test : null;
+            var test = Expression.Equal(left, right);
+            return test.Method is not null || left.Type.IsValueType ? test : null;
         }
-        catch (Exception error) when (error is InvalidOperationException or ArgumentException)
+        catch (InvalidOperationException)
         {
-            return null; // the type has no ==, or the collection holds other types too
+            return null;
         }
     }
 }

@@ -1,6 +1,5 @@
 using System.Linq.Expressions;
 using System.Reflection;
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Daybook.Projections.Queries;
@@ -8,43 +7,54 @@ namespace Daybook.Projections.Queries;
 /// <summary>The part of a lambda that reads the document: a chain of members, and the casts of its result.</summary>
 internal sealed class QueryMember
 {
+    private const int MaxLookups = 100;
+
     private readonly List<MemberJson> _chain = [];
     private readonly List<Type[]> _ownerTypes = [];
     private readonly Type[] _valueTypes;
-    private readonly LambdaExpression _lambda;
+    private readonly QueryLambda _query;
     private readonly Expression _access;
 
     /// <exception cref="ArgumentException">The expression is anything else.</exception>
-    public QueryMember(Expression expression, LambdaExpression lambda, JsonSerializerOptions json)
+    public QueryMember(Expression expression, QueryLambda query)
     {
-        _lambda = lambda;
+        _query = query;
         var at = _access = Unwrapped(expression);
         _valueTypes = NarrowingCasts(expression, at);
         while (at is MemberExpression { Expression: { } owner } member)
         {
             at = Uncast(owner);
-            _chain.Insert(0, Serialized(member.Member, owner.Type.IsAssignableFrom(at.Type) ? at.Type : owner.Type, json));
+            _chain.Insert(0, Serialized(member.Member, owner.Type.IsAssignableFrom(at.Type) ? at.Type : owner.Type));
             _ownerTypes.Insert(0, NarrowingCasts(owner, at));
         }
         if (at is UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } cast)
             throw Unsupported($"'{expression}' is not a property of the document, because the cast from {cast.Operand.Type.Name} to " +
                 $"{cast.Type.Name} can change the value. Remove it, or store the result in a property, and query that");
-        if (at != lambda.Parameters[0] || _chain.Count == 0)
-            throw Unsupported($"'{expression}' is not a property of the document. Store the result in a property, and query that");
+        Root = query.RootAt(at) is { } root && (_chain.Count > 0 || !root.IsDocument)
+            ? root
+            : throw Unsupported($"'{expression}' is not a property of the document. Store the result in a property, and query that");
         if (_chain.SkipLast(1).FirstOrDefault(step => step.Property.CustomConverter is not null) is { } converted)
             throw Unsupported($"{converted.Property.Name} has a JSON converter, which hides its properties. Compare it as a whole");
-        Form = PropertyForm.Of(_chain[^1]);
+        Form = _chain.Count == 0 ? root.Form! : PropertyForm.Of(_chain[^1]);
     }
+
+    public QueryRoot Root { get; }
 
     public PropertyForm Form { get; }
 
     public string[] Path => [.. _chain.Select(step => step.Property.Name)];
 
+    /// <summary>Its JSON; null unless <see cref="IsStored"/>.</summary>
+    public QueryTerm.Value? Term => IsStored ? new(Root.Term, new QueryProperty(Path, Form.Kind)) : null;
+
+    /// <summary>Identifies it in cursors.</summary>
+    public QueryFilter[] Declared => [.. Root.Declared, TranslatedFilter.Mark(Path)];
+
     /// <summary>Whether the stored JSON is known to hold the member's present value.</summary>
     public bool IsStored => IsWritten && _chain.TrueForAll(step => step.IsStable);
 
     /// <inheritdoc cref="MemberJson.IsWritten"/>
-    public bool IsWritten => !IsOfDerivedType && Form.KeepsNull && _chain.TrueForAll(step => step.IsWritten);
+    public bool IsWritten => Root.IsStored && !IsOfDerivedType && Form.KeepsNull && _chain.TrueForAll(step => step.IsWritten);
 
     /// <summary>Whether a cast limits it to some documents. In the JSON of others, its name may mean something else.</summary>
     public bool IsOfDerivedType => _valueTypes.Length > 0 || _ownerTypes.Exists(types => types.Length > 0);
@@ -58,23 +68,43 @@ internal sealed class QueryMember
     /// <summary>The member's value before any cast; null also if an object on the way is null, or has another type.</summary>
     public object? ValueIn(object document) => TryRead(document, out var value) ? value : null;
 
+    /// <summary>Whether the collection, as it is read from JSON, compares its elements or keys with their <c>Equals</c>.</summary>
+    public bool UsesEquals(Type compared) =>
+        (_chain is [.., { IsAssignedPlainly: false } last] && !PlainCollections.IsList(Form.Type)
+            ? last.ReadWith(Form.Empty)
+            : Form.TryRead(Form.Empty)) is { } sample && PlainCollections.UseEquals(sample, compared);
+
+    /// <summary>Turns a condition on the member's path into one on the document.</summary>
+    public TranslatedFilter Placed(TranslatedFilter filter)
+    {
+        filter = Limited(filter);
+        return Root.IsDocument ? filter : filter with
+        {
+            Declared = [.. Root.Declared, .. filter.Declared],
+            Stored = [[]],
+            Term = Root.Term is null ? null : new QueryTerm.Filters(Root.Term, new QueryChoice(filter.Stored)),
+            IsExact = filter.IsExact && Root.IsStored,
+            IsLookup = filter is { IsExact: true, Stored.Count: > 0 and <= MaxLookups } && Form.HasOneJson
+                && filter.Stored.All(filters => filters is [{ Operator: ExpressionType.Equal, Value: not null }]),
+        };
+    }
+
     /// <summary>Limits a condition on the member to the documents that have the types of its casts.</summary>
     public TranslatedFilter Limited(TranslatedFilter filter) =>
-        !IsOfDerivedType ? filter
-            : filter with { Stored = [[]], Test = document => TryRead(document, out _) && filter.Test(document), IsExact = false };
+        !IsOfDerivedType ? filter : new(filter.Declared, [[]], document => TryRead(document, out _) && filter.Test(document), false);
 
     /// <summary>Turns an expression that contains the member into a function of the member's value.</summary>
     public Func<object?, object?> Compile(Expression expression)
     {
-        var value = Expression.Parameter(typeof(object));
-        var body = Expression.Convert(new Replacement(_access, Expression.Convert(value, _access.Type)).Visit(expression), typeof(object));
-        return Expression.Lambda<Func<object?, object?>>(body, value).Compile(preferInterpretation: true);
+        var run = QueryExpressions.Compile(
+            valueAt => QueryExpressions.Replace(expression, node => node == _access ? valueAt(0, node.Type) : null));
+        return value => run([value]);
     }
 
     public ArgumentException Unordered() =>
         Unsupported($"the JSON of this {Form.Type.Name} does not sort as its values do. Store a number next to it, and query that");
 
-    public ArgumentException Unsupported(string why) => QueryLambda.Unsupported(_lambda, why);
+    public ArgumentException Unsupported(string why) => _query.Unsupported(why);
 
     /// <summary>The targets of the casts around an expression that not all of its values have.</summary>
     private static Type[] NarrowingCasts(Expression outer, Expression inner) => outer is not UnaryExpression cast || outer == inner ? []
@@ -83,7 +113,7 @@ internal sealed class QueryMember
 
     private bool TryRead(object document, out object? value)
     {
-        value = document;
+        value = Root.Read(document);
         for (var step = 0; step < _chain.Count; step++)
         {
             if (!Has(value, _ownerTypes[step]))
@@ -103,10 +133,9 @@ internal sealed class QueryMember
 
     /// <param name="member">The member.</param>
     /// <param name="type">The type that is written. A cast to a base type or an interface does not change it.</param>
-    /// <param name="json">How documents are written.</param>
-    private MemberJson Serialized(MemberInfo member, Type type, JsonSerializerOptions json)
+    private MemberJson Serialized(MemberInfo member, Type type)
     {
-        var found = (json.TryGetTypeInfo(type, out var contract) ? MemberJson.Find(member, contract) : null)
+        var found = (_query.Json.TryGetTypeInfo(type, out var contract) ? MemberJson.Find(member, contract) : null)
             ?? throw Unsupported($"{member.Name} is not serialized. Store it in a property of the document, and query that" +
                 (contract?.Kind == JsonTypeInfoKind.None ? $", or compare the {type.Name} itself" : ""));
         return !found.OmitsDefault ? found : throw Unsupported($"the JSON omits {member.Name} when it has its default value. Mark it " +
@@ -130,10 +159,5 @@ internal sealed class QueryMember
             return expression;
         (IsCast, ExactBelow) = (true, Math.Min(ExactBelow, NumberCasts.ExactBelow(source, target)));
         return Unwrapped(cast.Operand);
-    }
-
-    private sealed class Replacement(Expression old, Expression replacement) : ExpressionVisitor
-    {
-        protected override Expression VisitMember(MemberExpression node) => node == old ? replacement : base.VisitMember(node);
     }
 }

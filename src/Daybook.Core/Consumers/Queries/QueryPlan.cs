@@ -19,6 +19,11 @@ public sealed record QueryPlan(string? KeyPrefix, IReadOnlyList<QueryFilter> Fil
     /// <remarks>It is empty unless <see cref="IQueryableReadModel{TDocument}.SupportsChoices"/> is true.</remarks>
     [Experimental("DAYBOOK900")]
     public IReadOnlyList<QueryChoice> Choices { get; init; } = [];
+
+    /// <summary>Further conditions that a document must all satisfy, such as those on texts and lists.</summary>
+    /// <remarks>It is empty unless <see cref="IQueryableReadModel{TDocument}.SupportsTerms"/> is true.</remarks>
+    [Experimental("DAYBOOK900")]
+    public IReadOnlyList<QueryCondition> Conditions { get; init; } = [];
 }
 
 /// <summary>An OR condition in a query, written with <c>||</c> or as a list of allowed values.</summary>

@@ -81,7 +81,11 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
         var documents = Candidates?.ToAsyncEnumerable()
             ?? (model as IRemoteReadModel<TDocument>)?.RangeAsync(prefix, from, descending: false, most, cancellationToken)
             ?? model.QueryAsync(from, cancellationToken: cancellationToken);
-        return documents.TakeWhile(row => row.Key.StartsWith(prefix, StringComparison.Ordinal));
+        return documents.TakeWhile(row =>
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return row.Key.StartsWith(prefix, StringComparison.Ordinal);
+        });
     }
 
     /// <summary>Returns the document's position, or null if it fails a condition.</summary>
@@ -96,7 +100,8 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
         return _holds(root) && Passes(document) ? new QueryPosition(key, [.. plan.Order.Select(ValueOf)]) : null;
     }
 
-    private bool Passes(TDocument document) => Array.TrueForAll(Tests, test => test(document));
+    private bool Passes(TDocument document) =>
+        plan.Conditions.All(condition => condition.Test(document)) && Array.TrueForAll(Tests, test => test(document));
 
     private Row RowOf(QueryPosition position, TDocument? document) =>
         new(position, [.. plan.Order.Select((sort, i) => JsonConditions.Parse(position.Values[i], sort.Property))], document);

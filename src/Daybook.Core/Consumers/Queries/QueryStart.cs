@@ -5,6 +5,11 @@ namespace Daybook.Projections.Queries;
 /// <summary>Translates <see cref="string.StartsWith(string, StringComparison)"/>. Only an ordinal prefix is a range of texts.</summary>
 internal static class QueryStart
 {
+    /// <summary>Whether a call tests the start of a property for a value of the caller.</summary>
+    public static bool Accepts(MethodCallExpression call, QueryLambda query) =>
+        call is { Method.Name: nameof(string.StartsWith), Object: { } text } && text.Type == typeof(string) && query.IsProperty(text)
+        && !call.Arguments.Any(query.UsesDocument);
+
     /// <param name="member">The text.</param>
     /// <param name="call">The call, with constants as its arguments.</param>
     /// <param name="isWanted">False if the call is negated.</param>

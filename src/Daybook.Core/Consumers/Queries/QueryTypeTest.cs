@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using System.Text.Json;
 
 namespace Daybook.Projections.Queries;
 
@@ -13,23 +12,21 @@ internal sealed record QueryTypeTest(Expression Operand, Type Type, bool IsWante
     public static QueryTypeTest? Of(Expression condition) => condition switch
     {
         TypeBinaryExpression { NodeType: ExpressionType.TypeIs } test => new(test.Expression, test.TypeOperand, true),
-        UnaryExpression { NodeType: ExpressionType.Not, Method: null } not when Of(not.Operand) is { } test =>
-            test with { IsWanted = !test.IsWanted },
         BinaryExpression { NodeType: ExpressionType.Equal or ExpressionType.NotEqual } test =>
             WithNull(test, test.Left, test.Right) ?? WithNull(test, test.Right, test.Left),
         _ => null,
     };
 
-    public TranslatedFilter Translate(LambdaExpression lambda, JsonSerializerOptions json)
+    public TranslatedFilter Translate(QueryLambda query)
     {
-        var member = Operand == lambda.Parameters[0] ? null : new QueryMember(Operand, lambda, json);
+        var member = Operand is ParameterExpression && query.RootAt(Operand)!.IsDocument ? null : new QueryMember(Operand, query);
         if (member is { IsCast: true })
             throw member.Unsupported($"'{Operand}' is a number, whose type is known. Remove the test");
         var declared = new QueryFilter(new QueryProperty(member?.Path ?? [], QueryValueKind.Text),
             IsWanted ? ExpressionType.Equal : ExpressionType.NotEqual, $"is:{Type}");
         var filter = TranslatedFilter.InProcess(
             declared, document => Type.IsInstanceOfType(member is null ? document : member.ValueIn(document)) == IsWanted);
-        return member?.Limited(filter) ?? filter;
+        return member?.Placed(filter) ?? filter;
     }
 
     /// <summary>An <c>==</c> of the application may treat other values as null too.</summary>

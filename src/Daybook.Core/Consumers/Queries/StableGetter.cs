@@ -8,7 +8,6 @@ namespace Daybook.Projections.Queries;
 
 /// <summary>
 /// Proves from its IL that a property depends only on the stored data of its document, so that the value in the JSON is still true.
-/// Daybook.Postgres compiles this file too.
 /// </summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]

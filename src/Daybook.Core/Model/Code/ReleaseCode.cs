@@ -9,7 +9,7 @@ namespace Daybook.Core.Model;
 
 /// <summary>
 /// Reads a method without the calls that only a Debug build has, such as <c>Debug.Assert</c>, and without their arguments. A proof about
-/// that code has the same result in both builds. Daybook.Postgres compiles this file too.
+/// that code has the same result in both builds.
 /// </summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]

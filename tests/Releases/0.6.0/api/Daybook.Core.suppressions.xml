@@ -125,4 +125,9 @@
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Daybook.ReadModelBuilderExtensions.AddReadModel``1(Daybook.DaybookBuilder,System.Boolean,System.Action{Daybook.Projections.DocumentIndexes{``0}},System.Boolean,System.String,System.Int32)</Target>
   </Suppression>
+  <Suppression>
+    <!-- Experimental. GroupAsync replaces it. -->
+    <DiagnosticId>CP0002</DiagnosticId>
+    <Target>M:Daybook.Projections.Queries.IQueryableReadModel`1.SumAsync(Daybook.Projections.Queries.QueryPlan,Daybook.Projections.Queries.QueryProperty,System.Threading.CancellationToken)</Target>
+  </Suppression>
 </Suppressions>

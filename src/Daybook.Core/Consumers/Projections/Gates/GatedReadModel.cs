@@ -18,6 +18,8 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
 
     public bool SupportsChoices => _queried.SupportsChoices;
 
+    public bool SupportsTerms => _queried.SupportsTerms;
+
     /// <summary>Puts a read model behind a gate.</summary>
     public static IReadModel<TDocument> Of(IReadModel<TDocument> model, ReadModelGate gate)
     {
@@ -71,10 +73,11 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
         return await _queried.CountAsync(plan, cancellationToken).ConfigureAwait(false);
     }
 
-    public async ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default)
+    public async ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
+        IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default)
     {
         await PassAsync(cancellationToken).ConfigureAwait(false);
-        return await _queried.SumAsync(plan, property, cancellationToken).ConfigureAwait(false);
+        return await _queried.GroupAsync(plan, keys, totals, limit, cancellationToken).ConfigureAwait(false);
     }
 
     private ValueTask PassAsync(CancellationToken token) =>

@@ -21,6 +21,8 @@ public sealed class DocumentIndexes<TDocument>
     internal IEnumerable<QueryIndex> Declared =>
         _indexes.Where(index => index.Columns.Count > 0).Select(index => new QueryIndex([.. index.Columns]));
 
+    internal List<TermIndex> Terms { get; } = [];
+
     /// <summary>The properties that are left out of their indexes, because they may depend on more than the document.</summary>
     internal IEnumerable<string> Unproved => _indexes.SelectMany(index => index.Unproved);
 
@@ -37,6 +39,29 @@ public sealed class DocumentIndexes<TDocument>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
     public DocumentIndex<TDocument> ByDescending<TValue>(Expression<Func<TDocument, TValue>> property) =>
         Add(new DocumentIndex<TDocument>(_json).ThenByDescending(property));
+
+    /// <summary>Declares an index of a list's elements, for conditions such as <c>o.Labels.Contains(label)</c>.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the elements cannot be indexed.</exception>
+    public void ByEach<TElement>(Expression<Func<TDocument, IEnumerable<TElement>?>> list) => AddTerms(list, () => Each(list, null));
+
+    /// <summary>Declares an index of a property of a list's elements, for <c>o.Lines.Any(line => line.Product == id)</c>.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
+    public void ByEach<TElement, TValue>(
+        Expression<Func<TDocument, IEnumerable<TElement>?>> list, Expression<Func<TElement, TValue>> property)
+    {
+        ArgumentNullException.ThrowIfNull(property);
+        AddTerms(list, () => Each(list, property));
+    }
+
+    /// <summary>Declares an index for <c>Search</c> with exactly these properties, in any order.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property is not a stored text.</exception>
+    public void ByWords(params Expression<Func<TDocument, string?>>[] properties)
+    {
+        ArgumentNullException.ThrowIfNull(properties);
+        ArgumentOutOfRangeException.ThrowIfZero(properties.Length);
+        AddTerms(properties[0], () => new TermIndex(null, QuerySearch.StoredOf(QuerySearch.MembersOf(properties, _json))
+            ?? throw new ArgumentException("The stored JSON does not always hold one of the texts. Store it in a plain property.")));
+    }
 
     /// <summary>
     /// Adds an index on a property, or does nothing if the property cannot be indexed. Times are indexed descending, other values
@@ -55,6 +80,30 @@ public sealed class DocumentIndexes<TDocument>
         {
             // A sink may index it in its own way.
         }
+    }
+
+    private void AddTerms(LambdaExpression first, Func<TermIndex> index)
+    {
+        ArgumentNullException.ThrowIfNull(first);
+        try
+        {
+            Terms.Add(index());
+        }
+        catch (ArgumentException unsupported)
+        {
+            throw DocumentIndex<TDocument>.Invalid(first, unsupported.Message, unsupported);
+        }
+    }
+
+    private TermIndex Each(LambdaExpression list, LambdaExpression? property)
+    {
+        var elements = new QueryLambda(list, _json).ToMember();
+        var member = property is null ? null : new QueryLambda(property, _json).ToMember();
+        if (elements is not { Term: { } stored, Form: { IsList: true, Element: { } element } } || member is { IsStored: false })
+            throw new ArgumentException("The stored JSON does not always hold it. Store it in a plain property.");
+        return (member?.Form ?? element) is { IsSingleValue: true, HasOneJson: true } form
+            ? new(stored.Property, [new QueryProperty(member?.Path ?? [], form.IndexKind)])
+            : throw new ArgumentException("Only texts, numbers, enums, ids and dates can. Name such a property of the elements.");
     }
 
     private DocumentIndex<TDocument> Add(DocumentIndex<TDocument> index)
@@ -104,6 +153,6 @@ public sealed class DocumentIndex<TDocument>
         }
     }
 
-    private static DaybookException Invalid(LambdaExpression property, string why, Exception? error) =>
+    internal static DaybookException Invalid(LambdaExpression property, string why, Exception? error) =>
         new(ErrorCode.InvalidArgument, $"'{property}' of {typeof(TDocument).Name} cannot be indexed. {why}", error);
 }

@@ -17,6 +17,13 @@ public interface IIndexSnapshot<TDocument>
     /// <summary>Reads the documents whose indexed values are in the given range, in index order and then by document key.</summary>
     IEnumerable<KeyValuePair<string, TDocument>> Read(IndexRange range);
 
+    /// <summary>Looks a query up in the complete <see cref="TermIndex"/>es.</summary>
+    /// <returns>The keys of all documents that may match; null, the default, if no such index helps.</returns>
+    IReadOnlyCollection<string>? KeysFor(QueryPlan plan) => null;
+
+    /// <summary>Reads the documents of keys that <see cref="KeysFor"/> has returned, as they are enumerated.</summary>
+    IEnumerable<KeyValuePair<string, TDocument>> Read(IEnumerable<string> keys) => throw new NotSupportedException();
+
     /// <summary>Returns whether an index range has at most <paramref name="count"/> entries.</summary>
     /// <remarks>It reads no more entries than that, and no documents.</remarks>
     bool HasAtMost(IndexRange range, int count);

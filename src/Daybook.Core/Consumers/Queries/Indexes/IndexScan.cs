@@ -22,18 +22,36 @@ public sealed class IndexScan<TDocument>(IQueryableReadModel<TDocument> model, I
 
     /// <inheritdoc cref="IQueryableReadModel{TDocument}.FindAsync"/>
     public ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
-        QueryPosition? after, int limit, CancellationToken cancellationToken) =>
-        Choose(ForPage) is { } uses
+        QueryPosition? after, int limit, CancellationToken cancellationToken)
+    {
+        var uses = Choose(ForPage);
+        if (ByTerms(uses, plan.Order.Count == 0 ? after?.Key : null) is { } narrowed)
+            return narrowed.FindAsync(after, limit, cancellationToken);
+        return uses is not null
             ? new(_scan.First(uses.SelectMany(use => Page(use, after, limit, cancellationToken)), after, limit))
             : _scan.FindAsync(after, limit, cancellationToken);
+    }
 
     /// <inheritdoc cref="IQueryableReadModel{TDocument}.CountAsync"/>
     public ValueTask<long> CountAsync(CancellationToken cancellationToken)
     {
-        if (Choose(ranked => ranked.FirstOrDefault(use => use.Narrows)) is not { } uses)
+        var uses = Choose(ranked => ranked.FirstOrDefault(use => use.Narrows));
+        if (ByTerms(uses, null) is { } narrowed)
+            return narrowed.CountAsync(cancellationToken);
+        if (uses is null)
             return _scan.CountAsync(cancellationToken);
         var keys = uses.SelectMany(use => Matches(new IndexRange(use, null), cancellationToken)).Select(row => row.Position.Key);
         return new((uses.Length > 1 ? keys.Distinct(StringComparer.Ordinal) : keys).LongCount());
+    }
+
+    /// <summary>A scan of the documents that have some words or elements. Null if they are many, and other indexes can serve.</summary>
+    private QueryScan<TDocument>? ByTerms(IndexUse[]? others, string? afterKey)
+    {
+        if (snapshot?.KeysFor(plan) is not { } keys || (keys.Count > Few && others is not null))
+            return null;
+        var wanted = keys.Where(key => key.StartsWith(plan.KeyPrefix ?? "", StringComparison.Ordinal)
+            && (afterKey is null || CodePointOrder.Instance.Compare(key, afterKey) > 0));
+        return new(model, model.Json, plan) { Candidates = snapshot.Read(wanted.Order(CodePointOrder.Instance)) };
     }
 
     /// <summary>The indexes whose ranges together hold all matches; null to scan.</summary>

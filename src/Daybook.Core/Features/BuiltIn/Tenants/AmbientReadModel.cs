@@ -16,6 +16,8 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
 
     public bool SupportsChoices => Queried.SupportsChoices;
 
+    public bool SupportsTerms => Queried.SupportsTerms;
+
     public CursorKey Cursors => cursors;
 
     /// <summary>The read model in the caller's scope.</summary>
@@ -45,6 +47,7 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         Queried.CountAsync(plan, cancellationToken);
 
-    public ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default) =>
-        Queried.SumAsync(plan, property, cancellationToken);
+    public ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
+        IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default) =>
+        Queried.GroupAsync(plan, keys, totals, limit, cancellationToken);
 }

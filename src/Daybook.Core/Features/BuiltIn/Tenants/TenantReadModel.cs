@@ -23,6 +23,8 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
 
     public bool SupportsChoices => _queried.SupportsChoices;
 
+    public bool SupportsTerms => _queried.SupportsTerms;
+
     public bool IsRemote => all is IRemoteReadModel<TDocument> { IsRemote: true };
 
     /// <summary>A read model as a scope sees it.</summary>
@@ -82,8 +84,9 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         _queried.CountAsync(Limited(plan), cancellationToken);
 
-    public ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default) =>
-        _queried.SumAsync(Limited(plan), property, cancellationToken);
+    public ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
+        IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default) =>
+        _queried.GroupAsync(Limited(plan), keys, totals, limit, cancellationToken);
 
     private QueryPlan Limited(QueryPlan plan) => plan with { KeyPrefix = Stored(plan.KeyPrefix ?? "") };
 

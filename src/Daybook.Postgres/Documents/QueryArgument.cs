@@ -3,7 +3,7 @@ using System.Numerics;
 using System.Text.Json;
 using Daybook.Postgres.Schema;
 
-namespace Daybook.Postgres.Queries;
+namespace Daybook.Postgres.Documents;
 
 /// <summary>A value in an SQL condition: the value that is sent, and the cast that restores the given one.</summary>
 /// <param name="Value">A value that Npgsql can send and the server can store.</param>
