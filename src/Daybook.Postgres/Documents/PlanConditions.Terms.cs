@@ -57,7 +57,7 @@ internal sealed partial class PlanConditions
         _ => $"({parts[0]} {Operator(kind)} {parts[1]})",
     };
 
-    /// <summary>A decimal keeps as many places as fit into 96 bits, up to 28. The server's own rounding takes ties away from zero.</summary>
+    /// <summary>A decimal keeps as many places as fit into 96 bits, up to 28. The server would round ties away from zero.</summary>
     private static string Rounded(string number) => $"""
         (select case when x = 0 or (scale(x) <= 10 and abs(x) < 1e18) then x when abs(x) < {BeyondDecimal} then (
             select (round(m) - case when abs(m - trunc(m)) = 0.5 then mod(round(m), 2) else 0 end) * ('1e-' || places)::numeric

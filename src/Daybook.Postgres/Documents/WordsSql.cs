@@ -28,7 +28,7 @@ internal static class WordsSql
         var lower = Invariant($"lower(left({joined}, {TextWords.MaxText}) collate \"C\")");
         var plain = $"case when octet_length({lower}) = length({lower}) then {lower} " +
             $"else replace(translate({lower}, '{s_from}', '{s_to}'), 'ß', 'ss') end";
-        return Invariant(
-            $"array_to_tsvector(array_remove(regexp_split_to_array({plain}, '{s_separators}'), '')::varchar({TextWords.MaxWord})[]::text[])");
+        var words = $"array_remove(regexp_split_to_array({plain}, '{s_separators}'), '')";
+        return Invariant($"array_to_tsvector({words}::varchar({TextWords.MaxWord})[]::text[])");
     }
 }

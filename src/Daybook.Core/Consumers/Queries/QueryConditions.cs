@@ -26,7 +26,7 @@ internal sealed class QueryConditions(QueryLambda query)
         MemberExpression { Member.Name: "HasValue", Expression: { } owner } when Plain(owner.Type) != owner.Type =>
             Of(Expression.Equal(owner, Expression.Constant(null, owner.Type)), !isWanted),
         _ when query.IsProperty(condition) => [Comparison(Expression.Equal(condition, Expression.Constant(isWanted)), true)],
-        _ => [query.Operands.IsTrue(query.Operands.Computed(condition), isWanted)],
+        _ => [QueryOperands.IsTrue(query.Operands.Computed(condition), isWanted)],
     };
 
     /// <summary>Whether <see cref="Of"/> knows more about a node than its value.</summary>
@@ -72,11 +72,11 @@ internal sealed class QueryConditions(QueryLambda query)
             var comparer = list.Comparer is null ? null : ValueOf(list.Comparer);
             return [On(list.Item, member => list.Translate(member, ValueOf(list.Source), comparer, isWanted))];
         }
-        return [query.Operands.IsTrue(query.Collections.Condition(call) ?? query.Operands.Computed(call), isWanted)];
+        return [QueryOperands.IsTrue(query.Collections.Condition(call) ?? query.Operands.Computed(call), isWanted)];
     }
 
     /// <summary>The same test with <c>==</c>, which an index can serve; null for other calls.</summary>
-    private Expression? Rewritten(MethodCallExpression call)
+    private BinaryExpression? Rewritten(MethodCallExpression call)
     {
         var parts = PartsOf(call);
         if (call.Method.DeclaringType == typeof(string) && call.Method.Name == nameof(string.IsNullOrEmpty))

@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using Daybook.Core.Model;
 
 namespace Daybook.Projections.Queries;
 

@@ -42,7 +42,7 @@ internal sealed class QueryOperands(QueryLambda query)
     };
 
     /// <summary>The condition that a bool is true, or that it is not.</summary>
-    public TranslatedFilter IsTrue(QueryOperand flag, bool isWanted)
+    public static TranslatedFilter IsTrue(QueryOperand flag, bool isWanted)
     {
         var term = flag.Condition ?? (flag.Term is null ? null : TermsOf.IsTrue(flag.Term));
         var filter = new TranslatedFilter(flag.Declared, [[]], document => flag.Read(document) is true, term is not null && flag.IsExact)

@@ -1,6 +1,5 @@
 using System.Linq.Expressions;
 using System.Text.Json;
-using Daybook.Core.Model;
 
 namespace Daybook.Projections.Queries;
 

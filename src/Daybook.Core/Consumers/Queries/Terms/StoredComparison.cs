@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Linq.Expressions;
 using System.Text.Json;
-using Daybook.Core.Model;
 using static Daybook.Projections.Queries.QueryExpressions;
 
 namespace Daybook.Projections.Queries;
