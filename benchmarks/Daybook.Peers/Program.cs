@@ -1,6 +1,7 @@
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Peers;
+using Daybook.Peers.Everyday;
 using Daybook.Peers.Http;
 using Daybook.Peers.Providers;
 using Daybook.Peers.Replicas;
@@ -24,6 +25,8 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     {
         Cold = new(arguments => TransferScenario.Pairs(arguments).Count, PostgresSystem.Transfer, MartenSystem.Transfer),
     },
+    ["everyday"] = new EverydayScenario(overHttp: false),
+    ["http-everyday"] = new EverydayScenario(overHttp: true),
     ["http-transfer"] = new HttpTransferScenario(),
     ["http-query"] = new HttpQueryScenario(),
     ["orleans-transfer"] = new Comparison("orleans-transfer", DaybookSystem.SiloTransfer, OrleansSystem.Transfer,
