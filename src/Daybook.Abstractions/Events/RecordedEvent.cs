@@ -33,6 +33,18 @@ public sealed record RecordedEvent(
     /// <remarks>It is the value that was given in <see cref="EventData.ContentType"/>.</remarks>
     public string? ContentType { get; init; }
 
+    /// <summary>
+    /// Deserializes an event from <see cref="IEventStore.ReadAsync"/>, decrypts its personal data, and converts (upcasts) an old event type
+    /// to its current type. The result is not cached.
+    /// </summary>
+    /// <exception cref="DaybookException">As for <see cref="BookEvent.Deserialize"/>, or the key store has failed.
+    /// <see cref="ErrorCode.InvalidArgument"/>: the event is from another source.</exception>
+    public object Deserialize() => AsStored.Attachment.Value is Func<RecordedEvent, object> decode
+        ? decode(this)
+        : throw new DaybookException(ErrorCode.InvalidArgument,
+            "This RecordedEvent is not from IEventStore.ReadAsync, so it has no deserializer. Use Deserialize(), Body or Event of the " +
+            "object whose Recorded it is.");
+
     /// <summary>Whether this is the event as it stands in another stream than its own.</summary>
     internal bool IsCopy => Tags is [var own, ..] && own != Stream.Value;
 

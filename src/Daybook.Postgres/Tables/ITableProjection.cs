@@ -14,7 +14,7 @@ namespace Daybook.Postgres.Tables;
 /// stream, from the event for rows that several streams share, from the position's partition for one row per partition. When a tenant is
 /// deleted, so are the rows that only its events have changed.</para>
 /// </remarks>
-/// <typeparam name="TRow">A plain record of strings, numbers, booleans, <see cref="Guid"/>, <see cref="DateOnly"/>,
+/// <typeparam name="TRow">A plain record of strings, numbers, booleans, enums, <see cref="Guid"/>, <see cref="DateOnly"/>,
 /// <see cref="DateTimeOffset"/> (stored in UTC), or their nullable forms.</typeparam>
 public interface ITableProjection<TRow>
     where TRow : class
@@ -38,7 +38,24 @@ public interface ITableProjection<TRow>
 /// <param name="Kind">Whether the row is replaced, incremented or deleted. The first two insert it if it is missing.</param>
 /// <param name="Row">The row's column values. A delete uses only the primary key properties.</param>
 public readonly record struct RowChange<TRow>(RowChangeKind Kind, TRow Row)
-    where TRow : class;
+    where TRow : class
+{
+    /// <summary>The properties whose columns change in an existing row; null for all.</summary>
+    internal string[]? Properties { get; private init; }
+
+    /// <summary>Limits a <c>Set</c> or an <c>Add</c> to some columns of an existing row. A missing row is still inserted whole.</summary>
+    /// <param name="properties">The names of properties outside the key. With none, an existing row stays as it is.</param>
+    /// <example>
+    /// <code>
+    /// RowChange.Set(new OrderRow(order) { State = OrderState.Shipped }).Only(nameof(OrderRow.State))
+    /// </code>
+    /// </example>
+    public RowChange<TRow> Only(params string[] properties)
+    {
+        ArgumentNullException.ThrowIfNull(properties);
+        return this with { Properties = [.. properties] };
+    }
+}
 
 /// <summary>
 /// How a projection changes a row of its PostgreSQL table: by inserting or replacing it, incrementing its numbers, or deleting it.

@@ -4,8 +4,8 @@ namespace Daybook.Postgres.Tables;
 /// The pending change of a row. It stands for several changes where applying it equals applying all of them in order. A change that cannot
 /// be merged into it is written after it, in the next round.
 /// </summary>
-internal sealed class PendingRow(IReadOnlyList<TableColumn> columns, RowKey key, int round, RowChangeKind kind, object?[] values,
-    RecordedEvent by)
+internal sealed class PendingRow(IReadOnlyList<TableColumn> columns, RowKey key, int round, RowChangeKind kind, ColumnChoice chosen,
+    object?[] values, RecordedEvent by)
 {
     internal RowKey Key => key;
 
@@ -13,6 +13,8 @@ internal sealed class PendingRow(IReadOnlyList<TableColumn> columns, RowKey key,
     internal int Round => round;
 
     internal RowChangeKind Kind { get; private set; } = kind;
+
+    internal ColumnChoice Chosen { get; private set; } = chosen;
 
     internal object?[] Values { get; private set; } = values;
 
@@ -39,28 +41,49 @@ internal sealed class PendingRow(IReadOnlyList<TableColumn> columns, RowKey key,
 
     /// <summary>Merges another change, or leaves it to the next round.</summary>
     /// <exception cref="OverflowException">A sum is beyond the range of its type.</exception>
-    internal bool TryChange(RowChangeKind kind, object?[] values, RecordedEvent by)
+    internal bool TryChange(RowChangeKind kind, ColumnChoice chosen, object?[] values, RecordedEvent by)
     {
-        // The stored row may make an addition fail, so no later change may replace it.
-        if (Kind == RowChangeKind.Add && (kind != RowChangeKind.Add || !TryMerge(ref values)))
-            return false;
-        if (Kind == RowChangeKind.Set && kind == RowChangeKind.Add)
-            values = [.. columns.Select((c, i) => c.IsKey ? Values[i] : c.Sum(Values[i], values[i]))];
-        // The row was set or deleted in this batch, so the result of the addition is known here.
-        Kind = kind == RowChangeKind.Add && Kind != RowChangeKind.Add ? RowChangeKind.Set : kind;
-        (Values, ChangedBy) = (values, by);
+        if (Kind == RowChangeKind.Add)
+        {
+            // The stored row may make an addition fail, so no later change may replace it.
+            if (kind != RowChangeKind.Add || chosen != Chosen || !TryMerge(ref values))
+                return false;
+        }
+        else if (Kind == RowChangeKind.Delete || kind == RowChangeKind.Delete)
+        {
+            Kind = kind == RowChangeKind.Delete ? kind : RowChangeKind.Set;
+            Chosen = default;
+        }
+        else if (kind == RowChangeKind.Add && !Chosen.IsAll)
+        {
+            return false; // only a row that was set whole has a known sum
+        }
+        else
+        {
+            values = kind == RowChangeKind.Set && chosen.IsAll ? values : After(kind, chosen, values);
+            Chosen = Chosen.Union(chosen);
+        }
+        Values = values;
+        ChangedBy = by;
         return true;
     }
 
+    private object?[] After(RowChangeKind kind, ColumnChoice chosen, object?[] values) =>
+    [
+        .. columns.Select((c, i) =>
+            c.IsKey || !chosen.Has(i) ? Values[i] : kind == RowChangeKind.Add ? c.Sum(Values[i], values[i]) : values[i]),
+    ];
+
     private bool TryMerge(ref object?[] values)
     {
-        var merged = (object?[])values.Clone();
+        var merged = (object?[])Values.Clone();
         for (var i = 0; i < columns.Count; i++)
         {
-            if (!columns[i].IsKey && !columns[i].TryMerge(Values[i], values[i], out merged[i]))
+            if (!columns[i].IsKey && Chosen.Has(i) && !columns[i].TryMerge(Values[i], values[i], out merged[i]))
                 return false;
         }
-        (values, IsMerged) = (merged, true);
+        values = merged;
+        IsMerged = true;
         return true;
     }
 }

@@ -16,6 +16,8 @@ internal abstract class TableColumn(PropertyInfo property, string type)
 
     internal string Name { get; } = Identifier.Quoted(SnakeCase(property.Name));
 
+    internal string Property => property.Name;
+
     internal bool IsKey { get; } = property.IsDefined(typeof(KeyAttribute));
 
     /// <summary>The column's definition in "create table".</summary>
@@ -117,8 +119,11 @@ internal abstract class TableColumn(PropertyInfo property, string type)
             _ when type == typeof(Guid) => new ValueColumn<Guid>(property, "uuid", NpgsqlDbType.Uuid),
             _ when type == typeof(DateOnly) => new DateColumn(property),
             _ when type == typeof(DateTimeOffset) => new TimeColumn(property),
+            { IsEnum: true } when Type.GetTypeCode(type) < TypeCode.UInt32 =>
+                new EnumColumn<int>(property, "integer", NpgsqlDbType.Integer),
+            { IsEnum: true } when Type.GetTypeCode(type) < TypeCode.UInt64 => new EnumColumn<long>(property, "bigint", NpgsqlDbType.Bigint),
             _ => throw Refused(property, $"is of type {property.PropertyType.Name}, which no column can hold; " +
-                "use string, int, long, decimal, double, bool, Guid, DateOnly or DateTimeOffset"),
+                "use string, int, long, decimal, double, bool, Guid, DateOnly, DateTimeOffset, or an enum that is not based on ulong"),
         };
     }
 

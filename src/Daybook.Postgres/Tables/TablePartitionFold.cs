@@ -65,7 +65,7 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
 
     public IEnumerable<NpgsqlBatchCommand> Writes()
     {
-        var writes = Ordered().GroupBy(r => (r.Round, r.Kind, r.IsMerged)).Select(g => Write(g.Key.Kind, g.Key.IsMerged, [.. g]));
+        var writes = Ordered().GroupBy(r => (r.Round, r.Kind, r.IsMerged, r.Chosen)).Select(g => Write([.. g]));
         var changed = _last.Values.OrderBy(r => r.Key);
         if (target.Events is { } events && _rows.Count > 0)
             writes = writes.Append(WriteEvents(events, [.. changed]));
@@ -91,7 +91,7 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
         {
             await using var batch = new NpgsqlBatch(connection)
             {
-                BatchCommands = { Write(row.Kind, row.IsMerged, [row]), new("set constraints all immediate") },
+                BatchCommands = { Write([row]), new("set constraints all immediate") },
             };
             try
             {
@@ -120,28 +120,33 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
     {
         if (change.Row is null)
             throw Bad("a change has no row");
-        if (!target.Statements.ContainsKey((change.Kind, false)))
+        if (!Enum.IsDefined(change.Kind))
             throw Bad($"the kind of change {change.Kind} is unknown");
+        var chosen = ColumnChoice.Of(change, target.Columns);
         target.TenantKey?.Check(change.Row, by);
         object?[] values = [.. target.Columns.Select(c => c.IsKey || change.Kind != RowChangeKind.Delete ? c.ValueOf(change.Row) : null)];
         var key = new RowKey(Array.ConvertAll(_keys, i => values[i]!));
         if (StartsEmpty && !_last.ContainsKey(key))
         {
             var absent = default(RowOwner).After(RowChangeKind.Delete, tenant);
-            _rows.Add(_last[key] = new PendingRow(target.Columns, key, 0, RowChangeKind.Delete, values, by) { Owner = absent });
+            _rows.Add(_last[key] = new PendingRow(target.Columns, key, 0, RowChangeKind.Delete, default, values, by) { Owner = absent });
         }
         var owner = (_last.TryGetValue(key, out var row) ? row.Owner : default).After(change.Kind, tenant);
-        if (row is null || _apart || !row.TryChange(change.Kind, values, by))
-            _rows.Add(row = _last[key] = new PendingRow(target.Columns, key, row is null ? 0 : row.Round + 1, change.Kind, values, by));
+        if (row is null || _apart || !row.TryChange(change.Kind, chosen, values, by))
+        {
+            row = new PendingRow(target.Columns, key, row is null ? 0 : row.Round + 1, change.Kind, chosen, values, by);
+            _rows.Add(_last[key] = row);
+        }
         row.Owner = owner;
     }
 
     private IEnumerable<PendingRow> Ordered() => _rows.OrderBy(r => r.Round).ThenBy(r => r.Key);
 
-    private NpgsqlBatchCommand Write(RowChangeKind kind, bool merged, IReadOnlyCollection<PendingRow> rows)
+    /// <summary>Writes rows that share a statement.</summary>
+    private NpgsqlBatchCommand Write(List<PendingRow> rows)
     {
-        var command = new NpgsqlBatchCommand(target.Statements[(kind, merged)]);
-        foreach (var (at, column) in target.Columns.Index().Where(c => target.Sent(kind).Contains(c.Item)))
+        var command = new NpgsqlBatchCommand(target.StatementFor(rows[0]));
+        foreach (var (at, column) in target.Columns.Index().Where(c => target.Sent(rows[0].Kind).Contains(c.Item)))
             command.Parameters.Add(column.Values([.. rows.Select(r => r.Values[at])]));
         return command;
     }
@@ -159,7 +164,8 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
     private string Refused(PendingRow row, PostgresException error)
     {
         var numbers = target.Columns.Index()
-            .Where(c => c.Item.IsNumber && !c.Item.IsKey && row.Kind == RowChangeKind.Add && row.Values[c.Index] is not null)
+            .Where(c => c.Item.IsNumber && !c.Item.IsKey && row.Kind == RowChangeKind.Add && row.Chosen.Has(c.Index))
+            .Where(c => row.Values[c.Index] is not null)
             .Select(c => FormattableString.Invariant($"{row.Values[c.Index]} to {c.Item.Name}")).ToList();
         var adding = numbers.Count == 0 ? "" : $"; it adds {string.Join(", ", numbers)}";
         return $"the row with key {row.Key} of {target.Table} was rejected with {error.SqlState}: {error.MessageText}{adding}";

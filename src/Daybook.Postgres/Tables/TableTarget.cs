@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
@@ -12,6 +13,7 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
 {
     private readonly ITableProjection<TRow> _code;
     private readonly PostgresDatabase _database;
+    private readonly ConcurrentDictionary<(RowChangeKind Kind, bool IsMerged, ColumnChoice Chosen), string> _statements = new();
 
     internal TableTarget(PostgresDatabase database, BuildKey build, ITableProjection<TRow> code)
     {
@@ -26,8 +28,6 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
         Events = build.IsShadow
             ? ShadowEvents.Upsert(database.Schema, build, Names(c => c.IsKey),
                 TableColumn.Rows(Columns.Where(c => c.IsKey), ShadowEvents.Column)) : null;
-        Statements = Enum.GetValues<RowChangeKind>().SelectMany(k => new[] { (k, false), (k, true) }).ToDictionary(k => k,
-            k => Statement(k.k, k.Item2));
     }
 
     public BuildKey Build { get; }
@@ -48,9 +48,6 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
     internal RowOwners Owners { get; }
 
     internal TenantKey? TenantKey { get; }
-
-    /// <summary>The statement for each kind of change, merged or not, with an array for each column.</summary>
-    internal IReadOnlyDictionary<(RowChangeKind Kind, bool Merged), string> Statements { get; }
 
     private string Definition => $"{string.Join(", ", Columns.Select(c => c.Definition))}, primary key ({Names(c => c.IsKey)})";
 
@@ -84,13 +81,17 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
     /// <summary>The columns that a kind of change sends.</summary>
     internal IEnumerable<TableColumn> Sent(RowChangeKind kind) => kind == RowChangeKind.Delete ? Columns.Where(c => c.IsKey) : Columns;
 
-    private string Statement(RowChangeKind kind, bool merged)
+    /// <summary>The statement for changes like this one, with an array for each column.</summary>
+    internal string StatementFor(PendingRow row) =>
+        _statements.GetOrAdd((row.Kind, row.IsMerged, row.Chosen), form => Statement(form.Kind, form.IsMerged, form.Chosen));
+
+    private string Statement(RowChangeKind kind, bool merged, ColumnChoice chosen)
     {
         var rows = TableColumn.Rows(Sent(kind));
         if (kind == RowChangeKind.Delete)
             return $"delete from {Table} where ({Names(c => c.IsKey)}) in ({rows})";
-        var updates = string.Join(", ",
-            Columns.Where(c => !c.IsKey).Select(c => $"{c.Name} = {(kind == RowChangeKind.Add ? c.Added(merged) : $"excluded.{c.Name}")}"));
+        var updates = string.Join(", ", Columns.Where((c, i) => !c.IsKey && chosen.Has(i))
+            .Select(c => $"{c.Name} = {(kind == RowChangeKind.Add ? c.Added(merged) : $"excluded.{c.Name}")}"));
         return $"insert into {Table} as t ({Names(_ => true)}) {rows} on conflict ({Names(c => c.IsKey)}) " +
             (updates.Length == 0 ? "do nothing" : $"do update set {updates}");
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using Daybook.Postgres.Schema;
 using Npgsql;
@@ -26,6 +27,13 @@ internal class ValueColumn<T>(PropertyInfo property, string type, NpgsqlDbType d
     {
         TypedValue = [.. values.Cast<T?>()], NpgsqlDbType = NpgsqlDbType.Array | dbType,
     };
+}
+
+/// <summary>A column with the numbers of an enum's members, as EF Core stores them. They are never added.</summary>
+internal sealed class EnumColumn<T>(PropertyInfo property, string type, NpgsqlDbType dbType) : ValueColumn<T>(property, type, dbType)
+    where T : struct
+{
+    protected override object Stored(object value) => Convert.ChangeType(value, typeof(T), CultureInfo.InvariantCulture);
 }
 
 /// <summary>A column of dates. Npgsql sends the first and the last date of .NET as infinities; they are converted back to dates.</summary>

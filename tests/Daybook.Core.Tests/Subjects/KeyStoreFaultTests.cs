@@ -34,6 +34,21 @@ public sealed class KeyStoreFaultTests
     }
 
     [Fact]
+    public async Task Stream_is_read_while_the_store_fails_and_only_deserializing_reports_that()
+    {
+        var shop = new Shop { Keys = _keys };
+        await using (var before = await shop.OpenAsync())
+            await before.Send(new Register("ann", "Ann", "Bonn"));
+        await using var book = await shop.OpenAsync();
+        _keys.Failure = new DaybookException(ErrorCode.Unavailable, "The store is away.");
+
+        var recorded = await book.Streams.ReadAsync(Shop.Ann).SingleAsync();
+
+        Assert.Equal("shop.registered.v1", recorded.Type);
+        Assert.Contains("The store is away.", Assert.Throws<DaybookException>(recorded.Deserialize).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Command_that_waits_for_a_key_holds_no_lock()
     {
         await using var book = await new Shop { Keys = _keys }.OpenAsync();

@@ -88,11 +88,13 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{direction} is not a valid read direction. Read forwards or backwards.");
         var isAbsent = from is null;
+        var decoder = new StreamDecoder(models);
         for (var session = reader.NewSession(ReadKind.Stream); session.TryBegin();)
         {
             await foreach (var recorded in partitions.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
             {
                 (isAbsent, from) = (false, recorded.Version);
+                await decoder.AttachAsync(recorded, cancellationToken).ConfigureAwait(false);
                 if (!await session.MayDeliverAsync(cancellationToken).ConfigureAwait(false))
                     break;
                 if (EngineEvents.IsShownInStream(recorded))
