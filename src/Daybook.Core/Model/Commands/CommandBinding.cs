@@ -247,7 +247,8 @@ internal sealed class CommandBinding<TCommand>(
         catch (Exception e)
         {
             _guard?.Failed(Aggregates[0].Codec.Transform.MaskOf(command)(ExceptionText.Of(e)));
-            throw new DaybookException(ErrorCode.HandlerFailed, $"The handler of '{typeof(TCommand)}' failed: {ExceptionText.Of(e)}", e);
+            var why = e is TypeInitializationException ? ExceptionText.Describe(e) : ExceptionText.Of(e); // its message has no cause
+            throw new DaybookException(ErrorCode.HandlerFailed, $"The handler of '{typeof(TCommand)}' failed: {why}", e);
         }
         finally
         {
