@@ -44,7 +44,8 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
             {
                 continue;
             }
-            if (await gateway.IsRecordedAsync(created.Command, id, created.Options, context.RequestAborted).ConfigureAwait(false))
+            var recorded = key.RecordedWith(id, created.Options);
+            if (await gateway.IsRecordedAsync(created.Command, id, recorded, context.RequestAborted).ConfigureAwait(false))
                 return created;
         }
         return null;

@@ -50,6 +50,10 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
         return Id;
     }
 
+    /// <summary>The options with which to look for the record under one of the <see cref="Ids"/>.</summary>
+    public CommandOptions RecordedWith(CommandId id, CommandOptions options) =>
+        id == Former && FormerTenant is { } tenant ? options with { Tenant = tenant } : options;
+
     /// <summary>What identifies a user, or else a client application; null if nothing does.</summary>
     public static string? IdOf(ClaimsPrincipal user) =>
         (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Identity?.Name

@@ -53,6 +53,16 @@ public sealed class RetryGatewayTests(SharedGateway shared) : IClassFixture<Shar
         Assert.Equal(1, (await Gateway.Book.ReadAsync<Parcel>("old")).Version.Value);
     }
 
+    [Fact]
+    public async Task Invalid_body_does_not_get_the_outcome_of_a_caller_without_a_tenant()
+    {
+        const string Json = """{"parcel":"plain","shippingSpeed":99}""";
+        await Gateway.Book.SendAsync(new Ship("plain", null) { ShippingSpeed = (Speed)99 }, CommandId.From("http", "plain"));
+
+        Assert.Equal(201, (await Gateway.Client.PostAsync("/daybook/commands/Ship", Json, "plain")).Status);
+        Assert.Equal(400, (await PostAsync("commands/Ship", Json, "plain", "south")).Status);
+    }
+
     [Theory]
     [InlineData(400, 200)]
     [InlineData(403, 403)]
