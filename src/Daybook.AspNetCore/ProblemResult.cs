@@ -72,6 +72,9 @@ public static class ProblemResult
         _ when CommandGateway.IsStop(e) =>
             "The book is stopped, because its database may have lost commands. This attempt wrote nothing. Event 1422 in the server log " +
             "names the 'daybook failover' command that resumes it. Retry a command with the same idempotency key.",
+        _ when CommandGateway.IsMissedRemoval(e) =>
+            "A read model that the request needs has missed a removal, and cannot be read until it is refolded. Retry later. If this " +
+            "lasts, the server's 'progress' health check names the projection and the remedy.",
         { Code: ErrorCode.NotOwner } =>
             "The book is being opened, or another process owns it. Nothing was written. Retry later. For a command, use the same " +
             "idempotency key.",

@@ -2,6 +2,7 @@ using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Projections;
 using Daybook.Reactions;
 
 namespace Daybook;
@@ -30,6 +31,9 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
 
     /// <summary>Whether a request failed because the book waits for an operator.</summary>
     public static bool IsStop(DaybookException error) => BookStop.AwaitsOperator(error);
+
+    /// <inheritdoc cref="MissedRemoval.IsCauseOf"/>
+    public static bool IsMissedRemoval(DaybookException error) => MissedRemoval.IsCauseOf(error);
 
     public static CommandGateway Of(Book book) => book.Client.Gateway;
 
