@@ -19,6 +19,9 @@ public sealed class ForgottenCopyTests
 {
     private const string Secret = "Lives in Bonn";
 
+    /// <summary>The secret in a form that neither a mask nor a search recognizes.</summary>
+    private const string Quoted = "Lives+in+Bonn";
+
     private static readonly Join s_bob = new("bob", "bob@example.org", "red");
     private static readonly StreamId s_ann = new("member/ann");
 
@@ -26,13 +29,33 @@ public sealed class ForgottenCopyTests
     public void Error_that_quotes_a_personal_state_is_cleared(GiveUp then) => Quoting(then).Run(async club =>
     {
         await FailAsync(club);
-        Assert.Contains(Secret, await ErrorAsync(club), StringComparison.OrdinalIgnoreCase);
+        Assert.Contains(Quoted, await ErrorAsync(club), StringComparison.Ordinal);
 
         await club.Book.PersonalData.ForgetAsync(s_ann);
 
         Assert.Equal(ErasedErrors.Text, await ErrorAsync(club));
-        Assert.Empty(await club.SearchAsync(Secret.ToUpperInvariant()));
+        Assert.Empty(await club.SearchAsync(Quoted));
     });
+
+    [Theory, InlineData(GiveUp.DeadLetter, false), InlineData(GiveUp.Park, false), InlineData(GiveUp.Park, true)]
+    public void Error_of_a_reaction_has_asterisks_for_the_text_of_a_personal_state_that_it_has_read(GiveUp then, bool together)
+    {
+        new Desk { MaxAttempts = 1, Then = then, Work = QuoteAsync }.Run(async club =>
+        {
+            await FailAsync(club);
+
+            Assert.Contains("Cannot send ***.", await ErrorAsync(club), StringComparison.Ordinal);
+            Assert.Empty(await club.SearchAsync(Secret));
+        });
+
+        async Task QuoteAsync(ReactionContext context)
+        {
+            var sheet = together
+                ? (await context.Book.ReadTogetherAsync<Sheet, Member>("diary", "bob")).First
+                : await context.Book.ReadAsync<Sheet>("diary");
+            throw new IOException($"Cannot send {sheet.State!.Text}.");
+        }
+    }
 
     [Fact]
     public void Attempt_that_outlasts_the_erasure_does_not_store_what_it_has_read()
@@ -44,7 +67,7 @@ public sealed class ForgottenCopyTests
             {
                 var sheet = await context.Book.ReadAsync<Sheet>("diary");
                 await club.PassAsync(10);
-                throw new IOException(sheet.State!.Text);
+                throw ErrorWith(sheet.State!.Text);
             };
             await FailAsync(club);
 
@@ -111,10 +134,10 @@ public sealed class ForgottenCopyTests
         var shop = new Shop();
         await shop.Coordinator.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new StoredLevel(BookLevels.V06)));
         await using var book = await shop.OpenAsync(builder => builder.AddReaction<Mailer>());
-        await book.Send(new Register("ann", Secret, "Bonn"));
+        await book.Send(new Register("ann", Secret, "Ulm"));
         await book.Send(new Discount("ann", 5));
         await book.IdleAsync();
-        Assert.Contains(Secret, Assert.Single(await book.DeadLetters.ListAsync()).Error, StringComparison.Ordinal);
+        Assert.Contains(Quoted, Assert.Single(await book.DeadLetters.ListAsync()).Error, StringComparison.Ordinal);
 
         await book.PersonalData.ForgetAsync(Shop.Ann);
 
@@ -202,11 +225,12 @@ public sealed class ForgottenCopyTests
         Assert.Equal("""{"subject":"member/ann"}""", order.Content);
     }
 
-    /// <summary>No search for the value would find it in upper case.</summary>
+    private static IOException ErrorWith(string? text) => new(text?.Replace(' ', '+'));
+
     private static Desk Quoting(GiveUp then) => new()
     {
         MaxAttempts = 1, Then = then,
-        Work = async context => throw new IOException((await context.Book.ReadAsync<Sheet>("diary")).State!.Text?.ToUpperInvariant()),
+        Work = async context => throw ErrorWith((await context.Book.ReadAsync<Sheet>("diary")).State!.Text),
     };
 
     private static async Task FailAsync(ClubBook club)
@@ -226,6 +250,6 @@ public sealed class ForgottenCopyTests
         public bool Concerns(ProjectedEvent projected) => projected.Body is Discounted;
 
         public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
-            throw new IOException((await context.Book.ReadAsync<Customer>("ann", cancellationToken: cancellationToken)).State!.Name);
+            throw ErrorWith((await context.Book.ReadAsync<Customer>("ann", cancellationToken: cancellationToken)).State!.Name);
     }
 }

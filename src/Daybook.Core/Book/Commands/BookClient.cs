@@ -6,6 +6,7 @@ using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Jobs;
+using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook;
@@ -250,6 +251,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var aggregate = models.Now.Aggregate(typeof(TState));
         var stream = await Keys.OfAsync(aggregate, key, scope, cancellationToken).ConfigureAwait(false);
         var (version, state) = await partitions.ReadStateAsync(stream, aggregate, at, cancellationToken).ConfigureAwait(false);
+        CurrentReaction.NoteRead(new(stream, aggregate, Required: false), state);
         return new Aggregate<TState>(scope.Local(stream), version, (TState?)state);
     }
 

@@ -1,6 +1,7 @@
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
+using Daybook.Reactions;
 
 namespace Daybook;
 
@@ -40,8 +41,11 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
         return result is null ? default! : (TResult)form.Read(result);
     }
 
-    public static Aggregate<object> Result(in Target target, long version, object? state, TenantScope scope) =>
-        new(scope.Local(target.Stream), new StreamVersion(version), state);
+    public static Aggregate<object> Result(in Target target, long version, object? state, TenantScope scope)
+    {
+        CurrentReaction.NoteRead(target, state);
+        return new(scope.Local(target.Stream), new StreamVersion(version), state);
+    }
 
     public async ValueTask<Target[]> TargetsAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, TenantScope scope, CancellationToken cancellationToken)

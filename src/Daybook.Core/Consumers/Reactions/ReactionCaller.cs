@@ -68,8 +68,11 @@ internal sealed class ReactionCaller(string name, IReaction reaction, TimeProvid
         {
             await ConsumerThreads.CallAsync(scheduler, () => ReactAsync(context, book, cancellationToken)).ConfigureAwait(false);
         }
-        catch (Exception e) when (projected.IsTentative && !cancellationToken.IsCancellationRequested && !TransientErrors.Is(e))
+        catch (Exception e)
         {
+            current.Mask(e);
+            if (!projected.IsTentative || cancellationToken.IsCancellationRequested || TransientErrors.Is(e))
+                throw;
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"It threw at an EventRedacted: {ExceptionText.Of(e)} If it should handle redactions, fix it, and add " +
                 "[ReceivesEngineEvents(typeof(EventRedacted))] to its class. Otherwise add [ReceivesEngineEvents].", e);
