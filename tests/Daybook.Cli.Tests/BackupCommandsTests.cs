@@ -54,6 +54,32 @@ public sealed class BackupCommandsTests : IDisposable
     }
 
     [Fact]
+    public async Task Restore_that_would_undo_a_removal_is_refused_unless_it_is_asked_for()
+    {
+        await FillAsync("book", 20);
+        var time = DateTimeOffset.UtcNow;
+        var backups = Under.Folder(_folder["backups"]);
+        Backup earlier, later;
+        await using (var book = await Book("book").OpenAsync())
+        {
+            earlier = await book.Admin.BackUpAsync(backups);
+            await book.Admin.DeleteAggregatesAsync([(await book.Streams.ReadAllAsync().FirstAsync()).Recorded.Stream]);
+            later = await book.Admin.BackUpAsync(backups);
+            await book.Admin.BackUpAsync(backups);
+        }
+
+        Assert.Contains("--undo-removals", await RestoreAsync(2, "undone", "--backup", earlier.Name), StringComparison.Ordinal);
+        Assert.Contains("--undo-removals", await RestoreAsync(2, "undone", "--at", $"{time:O}"), StringComparison.Ordinal);
+        await RestoreAsync(0, "kept", "--backup", later.Name, "--at", $"{time:O}");
+        await RestoreAsync(0, "undone", "--backup", earlier.Name, "--undo-removals");
+
+        Assert.Equal((18, 20), (await CountAsync("kept"), await CountAsync("undone")));
+
+        Task<string> RestoreAsync(int code, string book, params string[] words) =>
+            ExpectAsync(code, ["restore", "--from", _folder["backups"], "--book", _folder[book], .. words]);
+    }
+
+    [Fact]
     public async Task Damage_is_found_in_backups_and_in_books()
     {
         await FillAsync("book", 1000);

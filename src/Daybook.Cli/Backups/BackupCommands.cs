@@ -71,7 +71,8 @@ internal static class BackupCommands
                 "Add 'false' only if the original is gone for good.",
             DefaultValueFactory = _ => true,
         };
-        var command = new Command("restore", "Create a new book from a backup.") { from, to, name, at, clone, off };
+        var undo = new Option<bool>("--undo-removals") { Description = "Restore a backup although data was removed after it." };
+        var command = new Command("restore", "Create a new book from a backup.") { from, to, name, at, clone, off, undo };
         var quorums = new QuorumOptions();
         quorums.AddTo(command);
         cluster.AddTo(command);
@@ -80,6 +81,7 @@ internal static class BackupCommands
             var options = At(words.GetValue(at)) with
             {
                 Backup = words.GetValue(name), SharesLedgers = words.GetValue(clone), SideEffectsOff = words.GetValue(off),
+                UndoRemovals = words.GetValue(undo),
             };
             var (place, address) = (Passwords.Hide(words.GetRequiredValue(to)), cluster.Find(words, words.GetRequiredValue(to)));
             if (TimeOption.WarningFor(words.GetValue(at)) is { } warning)

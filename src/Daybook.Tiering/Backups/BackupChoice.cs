@@ -37,6 +37,19 @@ internal static class BackupChoice
         return options.Position is not null ? reaching[0] : options.Time is null ? reaching[^1] : FirstAfter([.. books[0]], options);
     }
 
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book's newest backup has a removal that this one
+    /// lacks.</exception>
+    public static async ValueTask RequireRemovalsAsync(
+        BackupObjects objects, string name, BookImage backup, CancellationToken cancellationToken)
+    {
+        if (await objects.FindNewestAsync(backup.Book, cancellationToken).ConfigureAwait(false) is { } newest
+            && newest.Removals().Except(backup.Removals()).Any())
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Data was forgotten, redacted or deleted after backup {name} in {objects.Under.Place}, and restoring it would bring " +
+                "that data back. Nothing was restored. Name the newest backup, which can also be restored to an earlier time or " +
+                "position. Or set UndoRemovals, or pass --undo-removals to the tool, and then repeat the removals.");
+    }
+
     /// <summary>A backup that is dated after a later one may not reach the time, and the later one has all of it.</summary>
     private static (string Name, BookImage Manifest) FirstAfter(List<(string Name, BookImage Manifest)> backups, RestoreOptions options) =>
         backups.Where((backup, i) => Reaches(backup.Manifest, options)

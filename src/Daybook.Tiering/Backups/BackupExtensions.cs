@@ -33,7 +33,8 @@ public static class BackupExtensions
     /// <param name="cancellationToken">Cancels the restore. A partly restored book cannot be opened, so delete it.</param>
     /// <returns>The position at which the new book ends.</returns>
     /// <exception cref="DaybookException">
-    /// <see cref="ErrorCode.InvalidArgument"/>: there is a book already. <see cref="ErrorCode.InvalidArgument"/>,
+    /// <see cref="ErrorCode.InvalidArgument"/>: there is a book already, or the restore would undo a removal (see
+    /// <see cref="RestoreOptions.UndoRemovals"/>). <see cref="ErrorCode.InvalidArgument"/>,
     /// <see cref="ErrorCode.Truncated"/>: the backup does not cover the requested point. <see cref="ErrorCode.NoSuchObject"/>,
     /// <see cref="ErrorCode.Corrupted"/>, <see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.Unavailable"/>: the backup cannot be
     /// read. The message names the object and what to do.

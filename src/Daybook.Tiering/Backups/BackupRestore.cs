@@ -26,7 +26,10 @@ internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinat
     public static async ValueTask<BookPosition> IntoAsync(DaybookBuilder builder, IUnderStore under, RestoreOptions options,
         Func<ILedgerStore, ILedgerStore> observe, CancellationToken cancellationToken, Action<Version>? turnedSideEffectsOff = null)
     {
-        var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(under), options, cancellationToken).ConfigureAwait(false);
+        var objects = new BackupObjects(under);
+        var (name, backup) = await BackupChoice.FindAsync(objects, options, cancellationToken).ConfigureAwait(false);
+        if (!options.UndoRemovals)
+            await BackupChoice.RequireRemovalsAsync(objects, name, backup, cancellationToken).ConfigureAwait(false);
         var stores = await builder.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = stores.ConfigureAwait(false);
         return await new BackupRestore(stores.Ledgers, stores.Coordinator, under, builder.Scheduler)

@@ -27,6 +27,12 @@ public sealed record RestoreOptions
     /// </summary>
     public bool SideEffectsOff { get; init; } = true;
 
+    /// <summary>
+    /// Whether to restore a backup although a later one shows that data was removed after it. That data returns, so repeat the removals.
+    /// Default false.
+    /// </summary>
+    public bool UndoRemovals { get; init; }
+
     /// <summary>Receives the number of ledger entries that have been read from the backup so far. Default null.</summary>
     public IProgress<long>? Progress { get; init; }
 }

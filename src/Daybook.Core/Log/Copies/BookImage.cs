@@ -99,6 +99,10 @@ internal sealed record BookImage
     /// <inheritdoc cref="BookKeys.Replication"/>
     public CoordinationRecord? Replication() => Where(key => key == BookKeys.Replication).FirstOrDefault();
 
+    /// <summary>The tokens of the last removals, finished or not. Finished ones are recorded from level 0.7.0 on.</summary>
+    public IEnumerable<Guid> Removals() => RemovalNumbers.Parse(Where(key => key == RemovalNumbers.Key).FirstOrDefault()).Orders
+        .Concat(Below(BookKeys.Removals).Select(RemovalStore.OrderIn).OfType<RemovalOrder>().Select(order => order.Token));
+
     private bool IsValid() => this is { Ends.Count: > 0, CutLedgers: not null, Records: not null } && Ends.All(end => end >= 0)
         && NumbersBelow(BookKeys.Offloaded).All(number => number >= 0)
         && NumbersBelow(BookKeys.Journals).All(number => number >= 0 && number < Ends.Count)

@@ -17,7 +17,9 @@ internal sealed record RemovalNumbers(long Last, IReadOnlyDictionary<string, lon
 
     public const int MostOrders = 512;
 
-    private static readonly CheckRecords s_record = new($"{BookKeys.Features}/removal-numbers");
+    public const string Key = $"{BookKeys.Features}/removal-numbers";
+
+    private static readonly CheckRecords s_record = new(Key);
 
     public static RemovalNumbers None { get; } = new(0, new Dictionary<string, long>(), []);
 
@@ -52,7 +54,7 @@ internal sealed record RemovalNumbers(long Last, IReadOnlyDictionary<string, lon
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, RemovalNumbersJson.Default.RemovalNumbers);
 
-    private static RemovalNumbers Parse(CoordinationRecord? record) => record is null ? None
+    public static RemovalNumbers Parse(CoordinationRecord? record) => record is null ? None
         : VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, RemovalNumbersJson.Default.RemovalNumbers)
             ?? throw VersionedRecord.Damaged(record.Key, "It is empty.");
 }

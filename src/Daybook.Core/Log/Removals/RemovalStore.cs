@@ -15,6 +15,8 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
     public static ValueTask<CoordinationRecord?> ReadLastAsync(ICoordinator records, CancellationToken cancellationToken) =>
         records.ReadAsync(BookKeys.LastRemoval, cancellationToken);
 
+    public static RemovalOrder? OrderIn(CoordinationRecord? record) => Parse(record, RemovalJson.Default.RemovalOrder);
+
     /// <summary>Stores an order. A forced one also forces the unfinished order that has its id.</summary>
     /// <returns>False if an unfinished order with other content has its id.</returns>
     public async ValueTask<bool> TryPlaceAsync(RemovalOrder order, CancellationToken cancellationToken)
@@ -22,7 +24,7 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
         while (true)
         {
             var record = await coordinator.ReadAsync(KeyOf(order.Id), cancellationToken).ConfigureAwait(false);
-            var placed = Parse(record, RemovalJson.Default.RemovalOrder);
+            var placed = OrderIn(record);
             var isSame = placed is null || (placed.Kind == order.Kind && placed.Content == order.Content);
             if (placed is not null && (placed.Force || !order.Force))
                 return isSame;
@@ -49,7 +51,7 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
 
     /// <returns>Null if no unfinished order has the id.</returns>
     public async ValueTask<RemovalOrder?> ReadAsync(string id, CancellationToken cancellationToken) =>
-        Parse(await coordinator.ReadAsync(KeyOf(id), cancellationToken).ConfigureAwait(false), RemovalJson.Default.RemovalOrder);
+        OrderIn(await coordinator.ReadAsync(KeyOf(id), cancellationToken).ConfigureAwait(false));
 
     /// <summary>The progress of all partitions, in their order.</summary>
     public async ValueTask<RemovalProgress[]> ProgressAsync(RemovalOrder order, CancellationToken cancellationToken)
@@ -82,7 +84,7 @@ internal sealed class RemovalStore(ICoordinator coordinator, PartitionMap map)
     public async ValueTask CompleteAsync(RemovalOrder order, Func<Task>? waitForReaders, CancellationToken cancellationToken)
     {
         var record = await coordinator.ReadAsync(KeyOf(order.Id), cancellationToken).ConfigureAwait(false);
-        if (Parse(record, RemovalJson.Default.RemovalOrder)?.Token == order.Token)
+        if (OrderIn(record)?.Token == order.Token)
         {
             if (waitForReaders is not null)
             {
