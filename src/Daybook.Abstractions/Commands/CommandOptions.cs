@@ -34,7 +34,7 @@ public sealed record CommandOptions
     public string? Tenant { get; init; }
 
     /// <summary>Who sent the command; at most 4,000 characters. Default null. Events have it as the header <c>daybook.user</c>, which
-    /// <see cref="Headers"/> cannot set. It is not encrypted and cannot be erased, so use an opaque id.</summary>
+    /// <see cref="Headers"/> cannot set. It is not encrypted, and only a redaction removes it, so use an opaque id.</summary>
     public string? User { get; init; }
 
     /// <summary>

@@ -99,6 +99,25 @@ internal readonly ref struct RecordedCommand
     public ReadOnlySpan<byte> Header(string name) =>
         Has(HeaderFields.Custom) ? CustomHeaders.Find(BlockAfter(HeaderFields.Texts), name) : default;
 
+    /// <summary>A copy with other values in some of the custom headers that it has.</summary>
+    public RecordedCommand With(Dictionary<string, string> headers)
+    {
+        var rest = After(HeaderFields.Texts);
+        using var copy = new RecordEncoder();
+        copy.WriteRaw(rest.Since(0));
+        var place = copy.BeginLength();
+        for (var block = new RecordDecoder(rest.ReadBlock()); !block.AtEnd;)
+        {
+            var name = block.ReadText();
+            var value = block.ReadBytes();
+            copy.WriteText(name);
+            copy.WriteBytes(headers.TryGetValue(name, out var other) ? Encoding.UTF8.GetBytes(other) : value);
+        }
+        copy.EndLength(place);
+        copy.WriteRaw(_bytes[rest.Position..]);
+        return new RecordedCommand(copy.WrittenSpan.ToArray());
+    }
+
     private ReadOnlySpan<byte> BlockAfter(HeaderFields earlier) => After(earlier).ReadBlock();
 
     private RecordDecoder After(HeaderFields earlier)

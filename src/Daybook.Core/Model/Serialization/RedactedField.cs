@@ -3,7 +3,7 @@ namespace Daybook;
 /// <summary>Names a JSON field to overwrite when you redact a stored event, and the value to put in its place.</summary>
 /// <remarks>
 /// In a path, <c>*</c> stands for every member or element, and an object or array for all values in it. Use a JSON Pointer if a name
-/// contains a dot.
+/// contains a dot. <c>$headers.NAME</c> names a header of the event's command, and <c>$headers.daybook.user</c> its user.
 /// </remarks>
 /// <param name="Path">The path to the field, with names separated by dots, such as <c>card.number</c> or <c>lines.0.note</c>. Case is
 /// ignored.</param>

@@ -19,7 +19,17 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
     public bool WriteHeader(in JournalRecord record, RecordEncoder edited)
     {
         var start = edited.Length;
-        return WriteResult(record, edited) | (scope.Plan.HasCommand(record.Command.Id.Value) && BlankHashes(record.Command, edited, start));
+        if (!scope.Plan.HasCommand(record.Command.Id.Value))
+            return WriteResult(record, record.Command, edited);
+        var headers = RedactedHeaders.ChangesOf(scope.Plan.Events, record.Command.Metadata());
+        var command = headers.Count > 0 ? record.Command.With(headers) : record.Command;
+        for (var groups = record.Groups; headers.Count > 0 && groups.Left > 0;)
+        {
+            var group = groups.Next();
+            for (var version = group.FirstVersion; version <= group.LastVersion; version++)
+                scope.Findings?.Changes(Place.Metadata, Encoding.UTF8.GetString(group.Stream), version);
+        }
+        return WriteResult(record, command, edited) | BlankHashes(command, edited, start) | headers.Count > 0;
     }
 
     /// <summary>The hashes of a redacted command could confirm a guess of the old value, and the address that it created may have that
@@ -38,9 +48,8 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
         return command.Fingerprint != 0 || !blanked.SequenceEqual(receipt);
     }
 
-    private bool WriteResult(in JournalRecord record, RecordEncoder edited)
+    private bool WriteResult(in JournalRecord record, RecordedCommand command, RecordEncoder edited)
     {
-        var command = record.Command;
         if (command.Result() is not { } result || Redact(record, result) is not { } masked)
         {
             edited.WriteRaw(command.Bytes);

@@ -85,9 +85,10 @@ internal sealed class PartitionRedaction : Removal
     }
 
     public override async ValueTask<RecordedEvent?> EditAsync(RecordedEvent copy, CancellationToken cancellationToken) =>
-        await _scope.LoadedAsync(() => Redact(copy), cancellationToken).ConfigureAwait(false) is { } body
-            ? copy with { Data = body }
-            : copy;
+        RedactedHeaders.Redact(_plan.Events,
+            await _scope.LoadedAsync(() => Redact(copy), cancellationToken).ConfigureAwait(false) is { } body
+                ? copy with { Data = body }
+                : copy);
 
     public override ValueTask<List<TimerRow>> EditAsync(List<TimerRow> timers, CancellationToken cancellationToken) => _scope.LoadedAsync(
         () => timers.ConvertAll(row => row with { Command = _timers.Redact(row.Command!, row.Version) })

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
@@ -11,8 +12,9 @@ namespace Daybook.Core.Features;
 /// <param name="handlerTimeout">How long the application's code may run for one event.</param>
 /// <param name="scheduler">Runs the work.</param>
 /// <param name="time">The clock.</param>
+/// <param name="level">Returns the book's level.</param>
 internal sealed class RedactionClient(
-    CurrentModel models, IPartitionClient partitions, TimeSpan handlerTimeout, Scheduler scheduler, TimeProvider time)
+    CurrentModel models, IPartitionClient partitions, TimeSpan handlerTimeout, Scheduler scheduler, TimeProvider time, Func<Version> level)
 {
     private readonly RemovalClient _removals = new(partitions, scheduler, time);
 
@@ -98,6 +100,8 @@ internal sealed class RedactionClient(
         var (plan, report) = await planner.PlanAsync(request, token).ConfigureAwait(false);
         if (plan is null)
             return (null, report);
+        if (request.Fields.Any(each => RedactedHeaders.AreNamedBy(each.Path)))
+            BookLevels.Require(level(), BookLevels.V07, "Redacting a header");
         var order = plan.ToOrder() with { Force = request.Force };
         var findings = await _removals.CheckAsync(order, [], token).ConfigureAwait(false);
         return (order, report with { Unreachable = [.. findings.Unreachable().Select(plan.Old.Hide)] });

@@ -65,6 +65,6 @@ internal static class RedactionAccess
     extension(BookClient client)
     {
         public RedactionClient Redactions =>
-            new(client.Models, client.Partitions, client.Options.HandlerTimeout, client.Scheduler, client.Time);
+            new(client.Models, client.Partitions, client.Options.HandlerTimeout, client.Scheduler, client.Time, client.Level);
     }
 }

@@ -34,14 +34,18 @@ internal sealed record RedactionPlan(
 
     public bool HasCommand(Guid id) => Events.Any(patch => patch.Command == id);
 
+    /// <summary>The <see cref="EventPatch.Fields"/> that are headers of a command.</summary>
+    public Dictionary<string, string> HeadersOf(Guid command) => Events.Where(patch => patch.Command == command)
+        .SelectMany(patch => patch.Fields).Where(each => RedactedHeaders.AreNamedBy(each.Key)).Distinct().ToDictionary();
+
     /// <summary>The body of an event after the redaction; null if it stays as it is.</summary>
     public byte[]? Redact(string stream, long version, CommandId command, string type, ReadOnlySpan<byte> body) =>
         Events.FirstOrDefault(each => (each.Version, each.Command, each.Stream, each.Type) == (version, command.Value, stream, type))
             ?.Apply(body);
 
     /// <summary>An event after the redaction.</summary>
-    public RecordedEvent Redact(RecordedEvent e) =>
-        Redact(e.Stream.Value, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span) is { } body ? e with { Data = body } : e;
+    public RecordedEvent Redact(RecordedEvent e) => RedactedHeaders.Redact(Events,
+        Redact(e.Stream.Value, e.Version.Value, e.Metadata.CommandId, e.Type, e.Data.Span) is { } body ? e with { Data = body } : e);
 
     /// <summary>The new values in the command of a timer that the request has named, by their pointers in it; null for other timers.
     /// </summary>
@@ -55,7 +59,8 @@ internal sealed record RedactionPlan(
 /// <param name="Version">Its version.</param>
 /// <param name="Command">Its command. An aborted transaction or a restored book may have another event at that version.</param>
 /// <param name="Type">Its stored type name.</param>
-/// <param name="Fields">The JSON of each new value, by its JSON Pointer.</param>
+/// <param name="Fields">The JSON of each new value, by its JSON Pointer. Those of <see cref="RedactedHeaders"/> apply to the whole
+/// command.</param>
 internal sealed record EventPatch(string Stream, long Version, Guid Command, string Type, IReadOnlyDictionary<string, string> Fields)
 {
     /// <returns>Null if the body has these values already.</returns>

@@ -14,7 +14,10 @@ internal sealed class BookSurvey(RedactionPlan plan, IPartitionClient partitions
 
     /// <summary>The changes that are not in the plan's streams, as sentences.</summary>
     public IEnumerable<string> Changes =>
-        _findings.All.Where(each => each.IsChanged && !plan.Streams.Contains(each.Where)).Select(Describe);
+        _findings.All.Except(ChangedHeaders).Where(each => each.IsChanged && !plan.Streams.Contains(each.Where)).Select(Describe);
+
+    /// <summary>The events whose headers change, by stream.</summary>
+    public IEnumerable<Finding> ChangedHeaders => _findings.All.Where(each => each is { IsChanged: true, Place: Place.Metadata });
 
     /// <summary>The places that keep an old value, as sentences.</summary>
     public IEnumerable<string> Remains => Describe(Treatment.Remains);

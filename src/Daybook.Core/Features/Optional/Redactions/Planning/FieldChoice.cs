@@ -19,19 +19,23 @@ internal sealed record FieldChoice(RecordedEvent Event, List<(JsonToken Token, s
         if ((EngineEvents.Has(recorded.Type) && !isTimer) || recorded.Type == DataSubjectForgotten.Type)
             throw Refusal(recorded, "belongs to Daybook. Redact the application's event; timers that repeat its values change with it. " +
                 "To redact only a timer, name a field of its command, such as 'body.note'.");
-        var tokens = JsonValues.Read(recorded.Data.Span) ?? throw Refusal(recorded, "is not JSON, so its fields cannot be replaced.");
-        var values = new List<(JsonToken, string)>();
-        foreach (var token in tokens.Where(token => token is { IsValue: true, Path: [not SealedBody.Member, ..] }
-            && !(isTimer && token.IsStructure)))
-        {
-            if (fields.LastOrDefault(each => Matches(each.Path, token.Path)) is { } named)
-                values.Add((token, ReplacementOf(token, named)));
-        }
+        var headers = fields.Where(each => RedactedHeaders.AreNamedBy(each.Path)).ToList();
+        var tokens = JsonValues.Read(recorded.Data.Span)
+            ?? (headers.Count == fields.Count ? [] : throw Refusal(recorded, "is not JSON, so its fields cannot be replaced."));
+        List<(JsonToken, string)> values =
+        [
+            .. Choose(tokens.Where(token => token is { IsValue: true, Path: [not SealedBody.Member, ..] }
+                && !(isTimer && token.IsStructure)), fields),
+            .. Choose(RedactedHeaders.In(recorded.Metadata), headers),
+        ];
         return values.Count > 0 ? new(recorded, values) : throw Missing(recorded, fields[0]);
     }
 
     public static DaybookException Missing(RecordedEvent recorded, RedactedField field)
     {
+        if (RedactedHeaders.AreNamedBy(field.Path))
+            return Refusal(recorded, $"has no header '{field.Path}' that can be redacted. It has: " +
+                $"{string.Join(", ", RedactedHeaders.In(recorded.Metadata).Select(token => token.Path[1]).DefaultIfEmpty("none"))}.");
         var names = JsonValues.Read(recorded.Data.Span)!.Where(token => token is { IsValue: false, Path: [], Text: not ['$', ..] });
         return Refusal(recorded, $"has no value at '{field.Path}'. Its fields are: {string.Join(", ", names.Select(name => name.Text))}."
             + (SealedBody.Is(recorded.Data.Span) ? " Others are encrypted personal data; forget their subject to erase them." : ""));
@@ -47,12 +51,19 @@ internal sealed record FieldChoice(RecordedEvent Event, List<(JsonToken Token, s
     public EventPatch PatchOf(RecordedEvent copy) => new(copy.Stream.Value, copy.Version.Value, copy.Metadata.CommandId.Value, copy.Type,
         Values.DistinctBy(value => value.Token.Pointer).ToDictionary(value => value.Token.Pointer, value => value.Replacement));
 
+    private static IEnumerable<(JsonToken, string)> Choose(IEnumerable<JsonToken> tokens, IReadOnlyList<RedactedField> fields) =>
+        from token in tokens
+        let named = fields.LastOrDefault(each => Matches(each.Path, token.Path))
+        where named is not null
+        select (token, ReplacementOf(token, named));
+
     private static bool IsInCommand(string path) =>
         path.StartsWith("body.", StringComparison.OrdinalIgnoreCase) || path.StartsWith("/body/", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A name that begins with <c>$</c> is metadata of the serializer, and matches only if it is spelled out.</summary>
     private static bool Matches(string path, string[] names)
     {
+        path = RedactedHeaders.AreNamedBy(path) ? RedactedHeaders.PointerOf(path) : path;
         var wanted = path[0] != '/' ? path.Split('.') : Array.ConvertAll(
             path[1..].Split('/'), name => name.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal));
         return wanted.Length <= names.Length && names.Index().All(name => wanted.ElementAtOrDefault(name.Index) is { } part and not "*"

@@ -37,6 +37,7 @@ internal sealed class RedactionPlanner(
             where copy is not null
             let body = copy.Type == EngineEvents.Scheduled ? each.Event.Data : copy.Data
             where each.PatchOf(copy).Apply(body.Span) is not null
+                || RedactedHeaders.ChangesOf([each.PatchOf(copy)], copy.Metadata).Count > 0
             select (Event: copy, Patch: each.PatchOf(copy))).ToList();
         if (copies.Count == 0)
             return (null, new RedactionReport([], []));
@@ -46,8 +47,10 @@ internal sealed class RedactionPlanner(
             Tenant = model.Codec.Reserved.ScopeOf(request.Stream).Tenant,
             CertainOnly = !request.IncludeDoubtful,
         };
+        if (request.Fields.Any(each => RedactedHeaders.AreNamedBy(each.Path)))
+            plan = await WithWholeCommandsAsync(plan, cancellationToken).ConfigureAwait(false);
         if (!plan.ToOrder().Fits())
-            throw new DaybookException(ErrorCode.TooLarge, "The redaction has too many events or fields. Split it into several.");
+            throw TooLarge();
         return (plan, await ReportAsync(plan, cancellationToken).ConfigureAwait(false));
     }
 
@@ -64,6 +67,9 @@ internal sealed class RedactionPlanner(
             throw new DaybookException(ErrorCode.InvalidArgument, "Either include the doubtful matches or exclude them, not both.");
         WellFormed.Check(request.Reason + request.User, "The reason");
     }
+
+    private static DaybookException TooLarge() =>
+        new(ErrorCode.TooLarge, "The redaction has too many events or fields. Split it into several.");
 
     /// <summary>The first is the event's own.</summary>
     private static IEnumerable<string> StreamsOf(RecordedEvent recorded) => (recorded.Tags ?? []).Append(recorded.Stream.Value).Distinct();
@@ -122,6 +128,28 @@ internal sealed class RedactionPlanner(
             await streams[stream].ReadAsync(partitions, new StreamId(stream), cancellationToken).ConfigureAwait(false);
         }
         return streams;
+    }
+
+    /// <summary>All events of a command share its headers, so their states, read models and dead letters must follow too.</summary>
+    private async ValueTask<RedactionPlan> WithWholeCommandsAsync(RedactionPlan plan, CancellationToken cancellationToken)
+    {
+        var survey = new BookSurvey(plan, partitions, scheduler, time);
+        await survey.RunAsync(cancellationToken).ConfigureAwait(false);
+        List<EventPatch> patches = [.. plan.Events];
+        foreach (var found in survey.ChangedHeaders)
+        {
+            if (found.More > 0)
+                throw TooLarge();
+            var others = found.Versions.Except(plan.Events.Where(each => each.Stream == found.Where).Select(each => each.Version)).ToList();
+            await foreach (var recorded in partitions.KeptEventsAsync(new StreamId(found.Where), cancellationToken)
+                .TakeWhile(each => others.Count > 0 && each.Version.Value >= others[0]).ConfigureAwait(false))
+            {
+                var (version, command) = (recorded.Version.Value, recorded.Metadata.CommandId.Value);
+                if (others.Contains(version) && !EngineEvents.Has(recorded.Type) && plan.HeadersOf(command) is { Count: > 0 } headers)
+                    patches.Add(new(found.Where, version, command, recorded.Type, headers));
+            }
+        }
+        return plan with { Streams = [.. plan.Streams.Union(patches.Select(each => each.Stream))], Events = patches };
     }
 
     private async ValueTask<RedactionReport> ReportAsync(RedactionPlan plan, CancellationToken cancellationToken)
