@@ -52,8 +52,8 @@ public sealed class DaybookHttpOptions
     public Func<HttpContext, string?> TenantOf { get; set; } = s_noTenant;
 
     /// <summary>
-    /// Whether to store the authenticated user's id with each command's events. The id is the name identifier claim, or else the <c>sub</c>
-    /// claim or the user name. Default false.
+    /// Whether to store the authenticated user's id with each command's events. The id is the first that the caller has of: the name
+    /// identifier claim, <c>sub</c>, the user name, <c>oid</c>, <c>client_id</c> and <c>azp</c>. Default false.
     /// </summary>
     /// <remarks>It becomes <see cref="CommandOptions.User"/>. No header or body can set it, and anonymous requests record none.</remarks>
     public bool RecordUser { get; set; }
