@@ -13,6 +13,11 @@ internal sealed class GarbageCollector(SessionKeeper sessions, LedgerPaths paths
 {
     private const int AtATime = 200;
 
+    /// <summary>A busy book deletes ledgers all the time, and a purge copies all live entries next to theirs.</summary>
+    private const int RunsPerPurge = 10;
+
+    private int _runs;
+
     /// <summary>Checks every ledger that this bookie holds, then reclaims space.</summary>
     /// <returns>The number of ledgers dropped.</returns>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
@@ -25,6 +30,11 @@ internal sealed class GarbageCollector(SessionKeeper sessions, LedgerPaths paths
         var gone = await MissingAsync(client, missing, cancellationToken).ConfigureAwait(false);
         service.Run(() => gone.ForEach(service.Delete));
         await service.Space.ReclaimAsync(cancellationToken).ConfigureAwait(false);
+        if (++_runs >= RunsPerPurge)
+        {
+            await service.Space.PurgeAsync(cancellationToken).ConfigureAwait(false);
+            _runs = 0;
+        }
         return gone.Count;
     }
 

@@ -112,6 +112,20 @@ internal sealed class BlockLog(
             Seal();
     }
 
+    /// <summary>Closes the current log ledger before it is full, and starts the next. It takes the mutex itself.</summary>
+    public async Task RollAsync()
+    {
+        Task next;
+        lock (mutex)
+            next = _next ??= store.CreateAsync().AsTask();
+        await next.ConfigureAwait(false);
+        lock (mutex)
+        {
+            if (_next == next && Failure is null)
+                Seal(endsLog: true);
+        }
+    }
+
     /// <summary>Waits for the blocks in flight, and closes the log ledger.</summary>
     public async Task EndAsync()
     {
@@ -125,7 +139,7 @@ internal sealed class BlockLog(
         await CloseAsync(_writer).ConfigureAwait(false);
     }
 
-    private void Seal()
+    private void Seal(bool endsLog = false)
     {
         var block = _open;
         _log!.Blocks++;
@@ -133,14 +147,15 @@ internal sealed class BlockLog(
         _inFlight.Enqueue(block);
         block.Written = _writer.AppendAsync(block.Data);
         _ = DrainAfterAsync(block.Written);
-        OpenBlock();
+        OpenBlock(endsLog);
     }
 
-    private void OpenBlock()
+    private void OpenBlock(bool endsLog = false)
     {
         if (_log!.Bytes >= options.LogBytes / 2 || _log.Blocks >= BlockId.MaxBlocks / 2)
             _next ??= store.CreateAsync().AsTask();
-        if ((_log.Bytes >= options.LogBytes || _log.Blocks >= BlockId.MaxBlocks - 1) && _next is { IsCompletedSuccessfully: true } next)
+        if ((endsLog || _log.Bytes >= options.LogBytes || _log.Blocks >= BlockId.MaxBlocks - 1)
+            && _next is { IsCompletedSuccessfully: true } next)
         {
             _log.IsClosed = true;
             _closing = CloseAsync(_writer);

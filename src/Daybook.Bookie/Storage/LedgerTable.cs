@@ -109,7 +109,9 @@ internal sealed class LedgerTable
 
     private void Account(RecordLocation at, long bytes)
     {
-        if (Logs.TryGetValue(at.Block.Log, out var log))
-            log.LiveBytes += bytes;
+        if (!Logs.TryGetValue(at.Block.Log, out var log))
+            return;
+        log.LiveBytes += bytes;
+        log.HasDeadEntries |= bytes < 0;
     }
 }

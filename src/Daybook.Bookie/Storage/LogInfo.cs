@@ -18,6 +18,9 @@ internal sealed class LogInfo(LedgerId id, ILedgerReader reader)
     /// <summary>Bytes of the records of entries that exist and are not superseded.</summary>
     public long LiveBytes { get; set; }
 
+    /// <summary>Whether it has the bytes of an entry that was deleted or superseded.</summary>
+    public bool HasDeadEntries { get; set; }
+
     /// <summary>Whether it is complete: nothing is appended to it any more.</summary>
     public bool IsClosed { get; set; }
 }

@@ -14,12 +14,30 @@ internal sealed class LogSpace(ILedgerStore store, LedgerTable table, BlockLog l
 
     /// <summary>Goes over all closed logs once.</summary>
     /// <exception cref="IOException">The log can no longer be written.</exception>
-    public async Task ReclaimAsync(CancellationToken cancellationToken)
+    public Task ReclaimAsync(CancellationToken cancellationToken) =>
+        RewriteAsync(info => info.LiveBytes < CompactBelow * info.Bytes, cancellationToken);
+
+    /// <summary>Gets the entries of deleted ledgers out of all files, however few they are. They may hold removed data.</summary>
+    /// <exception cref="IOException">The log can no longer be written.</exception>
+    public async Task PurgeAsync(CancellationToken cancellationToken)
     {
-        foreach (var sparse in Closed(share => share is > 0 and < CompactBelow))
-            await MoveAsync(sparse, cancellationToken).ConfigureAwait(false);
+        bool rolls;
+        lock (mutex)
+            rolls = log is { Failure: null, Current: { } current } && table.Logs[current].HasDeadEntries;
+        if (rolls)
+            await log.RollAsync().ConfigureAwait(false);
+        await FlushAsync().ConfigureAwait(false);
+        await RewriteAsync(info => info.HasDeadEntries, cancellationToken).ConfigureAwait(false);
+        if (store is IPurgingStore purging)
+            await purging.PurgeAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task RewriteAsync(Func<LogInfo, bool> isWanted, CancellationToken cancellationToken)
+    {
+        foreach (var wanted in Closed(isWanted))
+            await MoveAsync(wanted, cancellationToken).ConfigureAwait(false);
         // The records that emptied a log, and the snapshot of the current one, must be durable before the log is deleted.
-        var empty = Closed(share => share == 0);
+        var empty = Closed(info => info.LiveBytes == 0);
         await FlushAsync().ConfigureAwait(false);
         foreach (var dead in empty)
         {
@@ -29,11 +47,10 @@ internal sealed class LogSpace(ILedgerStore store, LedgerTable table, BlockLog l
         }
     }
 
-    private List<LogInfo> Closed(Func<double, bool> isWanted)
+    private List<LogInfo> Closed(Func<LogInfo, bool> isWanted)
     {
         lock (mutex)
-            return log.Failure is not null ? []
-                : [.. table.Logs.Values.Where(info => info.IsClosed && isWanted(info.LiveBytes / (double)Math.Max(1, info.Bytes)))];
+            return log.Failure is not null ? [] : [.. table.Logs.Values.Where(info => info.IsClosed && isWanted(info))];
     }
 
     private Task FlushAsync()

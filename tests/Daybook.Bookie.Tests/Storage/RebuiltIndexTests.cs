@@ -37,6 +37,36 @@ public sealed class RebuiltIndexTests
         }
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Purge_leaves_no_byte_of_a_small_deleted_ledger_in_any_file(bool restarts)
+    {
+        var files = new SimulatedFileSystem();
+        var secret = "4111111111111111"u8.ToArray();
+        await using (var bookie = await TestBookie.StartAsync(files, s_smallLogs, segmentBytes: Segment))
+        {
+            using var client = await bookie.ConnectAsync();
+            for (var entry = 0; entry < 120; entry++)
+            {
+                Assert.Equal(BookieStatus.Ok, (await client.AddAsync(1, entry, payload: new byte[3000])).Status);
+                Assert.Equal(BookieStatus.Ok, (await client.AddAsync(2, entry, payload: secret)).Status);
+            }
+            bookie.Service.Run(() => bookie.Service.Delete(bookie.Service.Table.Find(new LedgerId(2))!));
+            await bookie.Service.Space.ReclaimAsync(CancellationToken.None);
+            Assert.True(HaveBytes(files, secret));
+            if (!restarts)
+                await bookie.Service.Space.PurgeAsync(CancellationToken.None);
+        }
+
+        await using var again = await TestBookie.StartAsync(files, s_smallLogs, segmentBytes: Segment);
+        if (restarts)
+            await again.Service.Space.PurgeAsync(CancellationToken.None);
+
+        Assert.False(HaveBytes(files, secret));
+        using var reader = await again.ConnectAsync();
+        for (var entry = 0; entry < 120; entry++)
+            Assert.Equal(BookieStatus.Ok, (await reader.ReadAsync(1, entry)).Status);
+    }
+
     [Fact]
     public async Task Space_of_deleted_ledgers_is_given_back_and_live_entries_are_moved()
     {
@@ -127,6 +157,13 @@ public sealed class RebuiltIndexTests
         }
         await client.ForceAsync(1);
     }
+
+    private static bool HaveBytes(SimulatedFileSystem files, byte[] wanted) => files.List("/log/segments").Any(name =>
+    {
+        using var file = files.OpenRead($"/log/segments/{name}");
+        var bytes = new byte[file.Length];
+        return bytes.AsSpan(0, file.Read(0, bytes)).IndexOf(wanted) >= 0;
+    });
 
     private static string Describe(TestBookie bookie) => string.Join('\n',
         bookie.Service.Table.Ledgers.OrderBy(ledger => ledger.Id.Value).Select(ledger =>
