@@ -74,7 +74,7 @@ public sealed class AggregateDeletionTests
             Stays: Other aggregates keep their side of shared commands, with its metadata.
             Stays: The book keeps each aggregate's name, and the ids and times of its commands.
             Not reached: Earlier backups, exports and clones keep the data.
-            Not reached: So may your logs and traces, and the stores' own logs, standbys and freed disk blocks.
+            Not reached: So may your logs and traces, and the stores' own logs, dead rows, standbys and freed disk blocks.
             """.ReplaceLineEndings("\n"), report.ToString());
         Assert.Equal(heads, club.Book.Partitions.Select(each => each.Head));
         await club.AcceptAsync(club.North, new Reward("ann", 1));

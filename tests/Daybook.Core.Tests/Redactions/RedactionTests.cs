@@ -81,7 +81,7 @@ public sealed class RedactionTests
             Not changed: The result of command {other.CommandId} has an old value.
             Doubtful, changed only on request: The result of command {other.CommandId}.
             Not reached: Earlier backups, exports and clones keep the data.
-            Not reached: So may your logs and traces, and the stores' own logs, standbys and freed disk blocks.
+            Not reached: So may your logs and traces, and the stores' own logs, dead rows, standbys and freed disk blocks.
             Not reached: Other systems keep what these consumers have passed on: reaction 'fraud'.
             """, report.ToString());
         Assert.Equal((true, false), (report.ChangesState, harmless.ChangesState));

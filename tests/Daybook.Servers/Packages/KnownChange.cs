@@ -11,7 +11,7 @@ public sealed record KnownChange(string Release, string Program, string Was, str
     private const string Deletion = "prints: Deletes order/42. Events: 1. Snapshots: 0. Timers: 0. Rejections: 0. Stays: The book keeps ";
     private const string Redaction = "prints: order/42, version 1: /card/number   No state changes.";
     private const string NotReached = " Not reached: Earlier backups, exports and clones keep the data. Not reached: So may your logs " +
-        "and traces, and the stores' own logs, standbys and freed disk blocks.";
+        "and traces, and the stores' own logs, dead rows, standbys and freed disk blocks.";
 
     /// <summary>Add one only if users gain from the change.</summary>
     public static IReadOnlyList<KnownChange> All { get; } =

@@ -14,7 +14,7 @@ internal sealed class OutsideCopies(Book book) : IDataPlace
         findings.Remains(scope.Kind == RemovalKind.Forgetting
             ? "Earlier backups of the keys still decrypt the data, and earlier backups of the book have what was not encrypted."
             : "Earlier backups, exports and clones keep the data.");
-        findings.Remains("So may your logs and traces, and the stores' own logs, standbys and freed disk blocks.");
+        findings.Remains("So may your logs and traces, and the stores' own logs, dead rows, standbys and freed disk blocks.");
         var effects = book.Running.Sets.SelectMany(set => set.Models.Opening.Value?.Projections ?? [])
             .Where(each => each.Kind.Has(ConsumerTraits.HoldsSuspension) && each.Writer.Projection != FailedTimers.Id)
             .Select(each => $"{each.Kind.Name} '{each.Writer.Projection.PlainName}'");
