@@ -14,6 +14,8 @@
   href: projections.md
 - name: Queries
   href: queries.md
+- name: Live results
+  href: live.md
 - name: Looking up other documents
   href: document-lookups.md
 - name: Entity Framework Core

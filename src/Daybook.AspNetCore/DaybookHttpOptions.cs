@@ -39,7 +39,7 @@ public sealed class DaybookHttpOptions
     public long MaxBodyBytes { get; set => (field, HasBodyLimit) = (value, true); } = 1024 * 1024;
 
     /// <summary>
-    /// How often <see cref="DaybookEndpoints.MapEvents"/> sends a keep-alive on an idle connection, so that proxies do not close it.
+    /// How often <c>MapEvents</c> and <c>MapWatch</c> send a keep-alive on an idle connection, so that proxies do not close it.
     /// Default 15 s.
     /// </summary>
     public TimeSpan EventHeartbeat { get; set; } = DefaultHeartbeat;
@@ -143,8 +143,9 @@ public sealed class DaybookHttpOptions
     /// Requires HTTP callers to satisfy an authorization policy before they send the command, or read the aggregate, of type <c>T</c>.
     /// </summary>
     /// <remarks>
-    /// <para>It covers the group's <c>MapCommand</c> routes for the command, and its <c>MapEvents</c> routes that can select the
-    /// aggregate's events. The group's policies also apply, and its <c>AllowAnonymous</c> does not override this one.</para>
+    /// <para>It covers the group's <c>MapCommand</c> routes for the command, its <c>MapWatch</c> routes for the state, and its
+    /// <c>MapEvents</c> routes that can select the aggregate's events. The group's policies also apply, and its <c>AllowAnonymous</c> does
+    /// not override this one.</para>
     /// <para>A route is exempt if you call <c>AllowAnonymous</c> on it. So is the route of an exposed command that names its own policy.
     /// </para>
     /// </remarks>

@@ -23,6 +23,12 @@ internal sealed record EventRoute(EventFilter? Filter) : IDaybookRoute
     private static bool IsWithin(string inner, string outer) => $"{inner}/".StartsWith($"{outer}/", StringComparison.Ordinal);
 }
 
+/// <summary>Marks an endpoint that streams a live result from documents of one type.</summary>
+internal sealed record WatchRoute(Type Document) : IDaybookRoute
+{
+    public bool Concerns(Type type, DaybookHttpOptions options) => type == Document;
+}
+
 /// <summary>Marks an endpoint whose requests name their aggregates.</summary>
 internal sealed record TogetherRoute : IDaybookRoute
 {

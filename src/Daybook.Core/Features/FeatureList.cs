@@ -22,6 +22,7 @@ internal static class FeatureList
         new OffboardingFeature { Needs = [typeof(RemovalFeature)] },
         new DeletionFeature { Needs = [typeof(RemovalFeature)] },
         new PlainClaimFeature { Needs = [typeof(RemovalFeature)] },
+        new LiveFeature { Needs = [typeof(RemovalFeature)] },
         new RetentionFeature(),
         new EventsTableFeature(),
         new AsOfFeature(),

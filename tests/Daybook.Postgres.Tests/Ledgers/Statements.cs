@@ -26,5 +26,7 @@ internal sealed class Statements : IDisposable
 
     internal int Count => _texts.Count;
 
+    internal IEnumerable<string> Texts => _texts;
+
     public void Dispose() => _listener.Dispose();
 }

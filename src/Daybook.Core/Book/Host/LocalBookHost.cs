@@ -94,7 +94,9 @@ internal sealed partial class LocalBookHost(
     protected override void Open()
     {
         _stopping = new BookClosing();
-        var book = _book = builder.Start(services, time, logging);
+        var book = builder.Start(services, time, logging);
+        book.ReadModels.Store = new DeferredStreams(this);
+        _book = book;
         if (ServicesResolved is { } resolved)
             _ = ReportConsumersAsync(book, resolved);
     }

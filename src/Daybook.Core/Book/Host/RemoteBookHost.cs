@@ -97,6 +97,7 @@ internal sealed class RemoteBookHost(
                 RequestTimeout = builder.Setup.Options.RequestTimeout,
             };
             _readModels = builder.ReadModels(services, site, _closing, time, logging);
+            _readModels.Store = new DeferredStreams(this);
             _readModels.Opening.Start();
         }
         _connecting = Connection.Start(Connect);

@@ -75,6 +75,7 @@ internal sealed class BookEngine
                 MayExist = Projections.MayHave,
                 Closing = Router.Closing,
             });
+        readModels.Store = (ITransactionStore)Client.Streams;
         Projections.Owners = partitions;
         Node = NewNode(remote);
         Deploys = NewDeploys(readModels);
@@ -146,7 +147,7 @@ internal sealed class BookEngine
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
         new(new ReadModels(added with { Site = Site, Jobs = Plan.Jobs, Memory = Plan.Account }, new BookReadiness(Plan.Scheduler),
-            _closing, Plan.Time, Plan.Logging), Progress);
+            _closing, Plan.Time, Plan.Logging) { Store = Projections.Models.Store }, Progress);
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>

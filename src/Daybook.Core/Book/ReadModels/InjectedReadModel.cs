@@ -22,6 +22,10 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
 
     public CursorKey Cursors => source().Plan.Site.Cursors;
 
+    public ReadModels Models => source();
+
+    public TenantScope Scope => scope();
+
     /// <summary>Lets a container inject the read model, for the book with a key or the one without.</summary>
     public static void Register(IServiceCollection services, string? key = null) =>
         services.AddKeyedSingleton<IReadModel<TDocument>>(key, (provider, _) => new InjectedReadModel<TDocument>(
@@ -30,6 +34,13 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
 
     /// <summary>The read model in the scope of the call. It waits for the first attempt to open the store.</summary>
     public ValueTask<IReadModel<TDocument>> OpenedAsync(CancellationToken cancellationToken) => OpenedAsync(scope(), cancellationToken);
+
+    /// <summary>The same read model for later calls, which keep the scope of this one.</summary>
+    public InjectedReadModel<TDocument> InCurrentScope()
+    {
+        var tenant = scope();
+        return new(source, () => tenant, acceptsStoredKeys) { IsStale = IsStale };
+    }
 
     public IReadModel<TDocument> AllowStale() => new InjectedReadModel<TDocument>(source, scope, acceptsStoredKeys) { IsStale = true };
 

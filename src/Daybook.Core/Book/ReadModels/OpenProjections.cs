@@ -27,6 +27,9 @@ internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, 
     /// <summary>Reads a document from the <see cref="ReadModel"/> by its stored key, as JSON; null when it has no documents.</summary>
     public Func<object, string, CancellationToken, ValueTask<string?>>? ReadJson { get; init; }
 
+    /// <summary>The keys of the documents that an event changes; null when it has no documents.</summary>
+    public Func<ProjectedEvent, IEnumerable<string>>? KeysOf { get; init; }
+
     /// <inheritdoc cref="ProjectionAttribute.ServePreviousVersion"/>
     public bool ServesPrevious { get; init; }
 

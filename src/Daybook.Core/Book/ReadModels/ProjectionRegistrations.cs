@@ -167,6 +167,7 @@ internal sealed partial class ProjectionRegistrations
         return new OpenProjection(writer, typeof(TDocument), model)
         {
             Gated = gate => GatedReadModel<TDocument>.Of(model, gate),
+            KeysOf = projection.KeysOf,
             ServesPrevious = ProjectionAttribute.ServesPrevious(projection.GetType()),
             ReadJson = OperatorDocuments.ReadJsonAsync<TDocument>,
             NotIndexed = QueryIndex.UnprovedIn(projection, model),

@@ -1,3 +1,4 @@
+using Daybook.Core.Consumers;
 using Daybook.Core.Model;
 using Daybook.Jobs;
 using Daybook.Projections;
@@ -69,6 +70,11 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     public Opening<OpenProjections> Opening => _opening ?? Interlocked.CompareExchange(ref _opening, NewOpening(), null) ?? _opening;
 
     public ReadModelPlan Plan => plan;
+
+    public BookClosing Closing => closing;
+
+    /// <summary>The events of their book. The book or its host sets it before it hands them out.</summary>
+    public ITransactionStore Store { get; set; } = null!;
 
     /// <summary>The projections that replies wait for by default.</summary>
     public string[] Waited => _waited ?? (Opening.Value is { } opened

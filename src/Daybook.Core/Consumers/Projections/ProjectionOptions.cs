@@ -90,6 +90,10 @@ public sealed record ProjectionOptions
     /// </summary>
     public TimeSpan ReplayedLetterRetention { get; init; } = TimeSpan.FromDays(7);
 
+    /// <summary>How many watchers of live results a process takes; at least 1. Further ones fail with <c>Overloaded</c>. Default 10,000.
+    /// </summary>
+    public int MaxWatchers { get; init; } = 10_000;
+
     /// <summary>Validates the options.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public void Validate()
@@ -111,6 +115,7 @@ public sealed record ProjectionOptions
         Require(MaxReadinessDelay >= TimeSpan.Zero || MaxReadinessDelay == Timeout.InfiniteTimeSpan, nameof(MaxReadinessDelay),
             "must not be negative, except for Timeout.InfiniteTimeSpan");
         Require(MaxDeadLetters is >= 1 and <= 10_000, nameof(MaxDeadLetters), "must be from 1 to 10,000");
+        Require(MaxWatchers >= 1, nameof(MaxWatchers), "must be at least 1");
         Require(ReplayedLetterRetention >= TimeSpan.Zero, nameof(ReplayedLetterRetention), "must not be negative");
     }
 

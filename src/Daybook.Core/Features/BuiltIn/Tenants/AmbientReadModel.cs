@@ -18,12 +18,16 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
 
     public CursorKey Cursors => cursors;
 
+    /// <summary>The same read model as a container would supply it.</summary>
+    public IReadModel<TDocument>? Injected { get; init; }
+
     /// <summary>The read model in the caller's scope.</summary>
     public IReadModel<TDocument> Current => TenantReadModel<TDocument>.Of(all, ambient.DataScope, acceptsStoredKeys: true);
 
     private IQueryableReadModel<TDocument> Queried => Current as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(Current);
 
-    public IReadModel<TDocument> AllowStale() => new AmbientReadModel<TDocument>(all.AllowStale(), ambient, cursors);
+    public IReadModel<TDocument> AllowStale() =>
+        new AmbientReadModel<TDocument>(all.AllowStale(), ambient, cursors) { Injected = Injected?.AllowStale() };
 
     public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         Current.GetAsync(key, cancellationToken);
