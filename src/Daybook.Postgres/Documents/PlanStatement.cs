@@ -20,16 +20,23 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
 
     internal void Count() => command.CommandText = $"select count(*) {Matches()}";
 
-    /// <summary>Selects the key and document that come first in each group, and the columns that <see cref="TotalsOf"/> reads.</summary>
+    /// <summary>Selects the key and document that come first in each group, and the columns that <see cref="TotalsOf"/> reads. Without
+    /// keys, there is one row, which has no document.</summary>
     internal void Group(IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit)
     {
-        var columns = totals.Select(total => (total.Kind, total.Number is null ? "*" : _conditions.Of(total.Number)) switch
+        var columns = string.Concat(totals.Select(total => (total.Kind, total.Number is null ? "*" : ValueOf(total.Number)) switch
         {
-            (QueryTotalKind.Sum, var number) => $", coalesce(sum({number}), 0)::text, coalesce(sum(abs({number})), 0)::text",
+            (QueryTotalKind.Sum, var number) =>
+                $", coalesce(sum({number}), 0)::text, {(total.IsInteger ? "'0'" : $"coalesce(sum(abs({number})), 0)::text")}",
             var (kind, number) => $", {kind}({number})::text",
-        });
-        var groups = $"select min(key) as first_key{string.Concat(columns)} {Matches()} " +
-            Invariant($"group by {string.Join(", ", keys.Select(_conditions.Of).DefaultIfEmpty("()"))} order by 1 limit {limit}");
+        }));
+        if (keys.Count == 0)
+        {
+            command.CommandText = $"select '', null, null{columns} {Matches()}";
+            return;
+        }
+        var groups = $"select min(key) as first_key{columns} {Matches()} " +
+            Invariant($"group by {string.Join(", ", keys.Select(ValueOf))} order by 1 limit {limit}");
         command.CommandText = $"select key, document, totals.* from ({groups}) as totals join {view} on key = first_key order by key";
     }
 
@@ -88,6 +95,9 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
             : Invariant($"{limit}");
         return ranges.Select(range => $"(select key, document from {view} where {conditions} and {range} {order} limit {rows})");
     }
+
+    private string ValueOf(QueryTerm term) =>
+        term is QueryTerm.Value { Owner: null } value ? PropertySql.Unindexed(value.Property) : _conditions.Of(term);
 
     private string Matches()
     {

@@ -102,14 +102,14 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
             .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    public async ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
+    public async ValueTask<IReadOnlyList<(TDocument? First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
         IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default)
     {
         if (await MustScanAsync(plan, cancellationToken).ConfigureAwait(false))
             return null;
         var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
         var groups = await ReadAsync(command => statement(command).Group(keys, totals, limit),
-                row => (PairOf(row).Value, Totals: PlanStatement.TotalsOf(row, totals)), cancellationToken)
+                row => (Value: keys.Count == 0 ? null : PairOf(row).Value, Totals: PlanStatement.TotalsOf(row, totals)), cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false);
         return groups.Exists(group => group.Totals is null) ? null : [.. groups.Select(group => (group.Value, group.Totals!))];
     }

@@ -14,6 +14,11 @@ internal static class PropertySql
     /// <summary>The value to compare and sort by. A time is its ticks since 1970.</summary>
     internal static string Value(QueryProperty property, string owner = "document") => Value(Text(property, owner), property.Kind);
 
+    /// <summary>The same value in a form that the server computes faster, but that no index has.</summary>
+    internal static string Unindexed(QueryProperty property) => property.Path is [var name]
+        ? Value($"(document ->> '{name.Replace("'", "''", StringComparison.Ordinal)}')", property.Kind)
+        : Value(property);
+
     internal static string Text(QueryProperty property, string owner = "document") => $"({owner} #>> {PathOf(property)})";
 
     internal static string Json(QueryProperty property, string owner = "document") => $"({owner} #> {PathOf(property)})";

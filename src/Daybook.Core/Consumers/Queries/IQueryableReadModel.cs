@@ -60,9 +60,9 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     /// <param name="totals">What to compute for each group.</param>
     /// <param name="limit">The maximum number of groups.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <returns>The first document and the totals of each group. Null to let the caller group them. That is required
+    /// <returns>The totals of each group, and its first document if there are keys. Null to let the caller group them. That is required
     /// if <see cref="decimal"/> could round a partial sum.</returns>
     [Experimental("DAYBOOK900")]
-    ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan, IReadOnlyList<QueryTerm> keys,
+    ValueTask<IReadOnlyList<(TDocument? First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan, IReadOnlyList<QueryTerm> keys,
         IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default) => default;
 }

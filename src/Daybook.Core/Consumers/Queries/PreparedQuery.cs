@@ -75,7 +75,7 @@ internal sealed class PreparedQuery<TDocument>
     }
 
     /// <summary>Returns null unless the sink can group the documents. The query has no sort keys.</summary>
-    public ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(
+    public ValueTask<IReadOnlyList<(TDocument? First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(
         QueryTerm[] keys, QueryTotal[] totals, int limit, CancellationToken cancellationToken) =>
         _tests.Length == 0 ? _model.GroupAsync(_stored, keys, totals, limit, cancellationToken) : default;
 

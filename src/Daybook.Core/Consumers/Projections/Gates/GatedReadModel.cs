@@ -73,7 +73,7 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
         return await _queried.CountAsync(plan, cancellationToken).ConfigureAwait(false);
     }
 
-    public async ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
+    public async ValueTask<IReadOnlyList<(TDocument? First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
         IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default)
     {
         await PassAsync(cancellationToken).ConfigureAwait(false);

@@ -16,7 +16,7 @@ internal sealed class GroupTotal(string method, QueryOperand? operand, Type type
     /// <summary>What a sink computes; null if it cannot. An average needs a count and a sum.</summary>
     public QueryTotal[]? Stored => operand is null ? [new(QueryTotalKind.Count, null)]
         : operand.Term is not { } number || !_isExact ? null
-        : method == nameof(Enumerable.Average) ? [new(QueryTotalKind.Count, number), new(Kind, number)] : [new(Kind, number)];
+        : method == nameof(Enumerable.Average) ? [new(QueryTotalKind.Count, number), Of(number)] : [Of(number)];
 
     private QueryTotalKind Kind => method switch
     {
@@ -65,6 +65,8 @@ internal sealed class GroupTotal(string method, QueryOperand? operand, Type type
     public static object? Required(object? value, Type type) => value is not null || QueryExpressions.CanBeNull(type)
         ? value
         : throw new InvalidOperationException($"The query has no value for a {type.Name}. Cast the property to {type.Name}? to get null.");
+
+    private QueryTotal Of(QueryTerm number) => new(Kind, number) { IsInteger = QueryExpressions.Plain(type) != typeof(decimal) };
 
     private bool Precedes(object value, object best)
     {

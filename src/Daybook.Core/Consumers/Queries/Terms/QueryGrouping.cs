@@ -103,7 +103,7 @@ internal sealed class QueryGrouping
         foreach (var (first, numbers) in rows)
         {
             var next = new Queue<decimal?>(numbers);
-            groups.Add((KeyOf(first), [.. _totals.Select(total => total.Take(next))]));
+            groups.Add((first is null ? [] : KeyOf(first), [.. _totals.Select(total => total.Take(next))]));
         }
         // PostgreSQL compares U+0000 as U+0001, and so may have merged two groups.
         return groups.Exists(group => group.Key.OfType<string>().Any(text => text.AsSpan().ContainsAny('\0', '\u0001'))) ? null : groups;

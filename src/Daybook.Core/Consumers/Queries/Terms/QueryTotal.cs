@@ -6,7 +6,11 @@ namespace Daybook.Projections.Queries;
 /// <param name="Kind">What to compute.</param>
 /// <param name="Number">An integer or decimal of each document; null to count the documents.</param>
 [Experimental("DAYBOOK900")]
-public sealed record QueryTotal(QueryTotalKind Kind, QueryTerm? Number);
+public sealed record QueryTotal(QueryTotalKind Kind, QueryTerm? Number)
+{
+    /// <summary>Whether the numbers are integers, whose sum is never rounded.</summary>
+    public bool IsInteger { get; init; }
+}
 
 /// <summary>What a <see cref="QueryTotal"/> computes.</summary>
 [Experimental("DAYBOOK900")]

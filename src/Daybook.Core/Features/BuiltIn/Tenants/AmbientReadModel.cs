@@ -51,7 +51,7 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         Queried.CountAsync(plan, cancellationToken);
 
-    public ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
+    public ValueTask<IReadOnlyList<(TDocument? First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
         IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default) =>
         Queried.GroupAsync(plan, keys, totals, limit, cancellationToken);
 }

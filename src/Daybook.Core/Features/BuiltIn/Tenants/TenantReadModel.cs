@@ -84,7 +84,7 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         _queried.CountAsync(Limited(plan), cancellationToken);
 
-    public ValueTask<IReadOnlyList<(TDocument First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
+    public ValueTask<IReadOnlyList<(TDocument? First, IReadOnlyList<decimal?> Totals)>?> GroupAsync(QueryPlan plan,
         IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit, CancellationToken cancellationToken = default) =>
         _queried.GroupAsync(Limited(plan), keys, totals, limit, cancellationToken);
 
