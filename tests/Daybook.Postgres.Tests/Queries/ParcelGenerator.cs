@@ -2,6 +2,8 @@ using System.Linq.Expressions;
 
 #pragma warning disable CA1304, CA1309, CA1310, CA1311, CA1829, CA1860, CA1862 // the conditions are as people write them
 
+#pragma warning disable CA1826 // users write Count() on lists too
+
 namespace Daybook.Postgres.Tests.Queries;
 
 /// <summary>Generates parcels, and conditions that C# can run on each of them.</summary>

@@ -1,8 +1,9 @@
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
-using Daybook.Servers;
 using Daybook.Servers.Debian;
+
+#pragma warning disable DAYBOOK900 // a test looks at the plan that the sink gets
 
 namespace Daybook.Postgres.Tests.Queries;
 
