@@ -17,7 +17,13 @@ internal static class QueryEndpoints
         app.MapRead("/trial-balance", TrialBalance.ReadAsync);
         app.MapRead("/entries", EntriesAsync);
         app.MapRead("/stats", StatsAsync);
+        app.MapGroup("").MapWatch("/live", (IReadModel<Total> totals, HttpContext _, CancellationToken token) => SumAsync(totals, token))
+            .AllowAnonymous();
     }
+
+    private static ValueTask<Total> SumAsync(IReadModel<Total> totals, CancellationToken cancellationToken) =>
+        totals.QueryAsync(cancellationToken: cancellationToken).AggregateAsync(
+            new Total(0, 0), (sum, row) => new(sum.Accounts + row.Value.Accounts, sum.Movements + row.Value.Movements), cancellationToken);
 
     private static async Task<IResult> EntryAsync(Guid id, IDaybook book, CancellationToken cancellationToken) =>
         new AggregateResult<Entry>(await book.ReadAsync<Entry>(id, cancellationToken: cancellationToken));
@@ -48,10 +54,11 @@ internal static class QueryEndpoints
     {
         var isLoading = context.RequestServices.GetService<StartupImport>()?.IsPending == true;
         // The page shows the lag next to these figures, so they need not be current.
-        var all = await totals.AllowStale().QueryAsync(cancellationToken: cancellationToken).Select(row => row.Value)
-            .ToListAsync(cancellationToken);
-        return new Stats(
-            all.Sum(total => total.Accounts), all.Sum(total => total.Movements),
-            throughput.Total, throughput.PerSecond(), clock.Lag) { Applied = clock.Applied, IsLoading = isLoading };
+        var all = await SumAsync(totals.AllowStale(), cancellationToken);
+        return new Stats(all.Accounts, all.Movements, throughput.Total, throughput.PerSecond(), clock.Lag)
+        {
+            Applied = clock.Applied,
+            IsLoading = isLoading,
+        };
     }
 }

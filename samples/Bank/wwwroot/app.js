@@ -1,6 +1,7 @@
 // Keeps the figures, balances and entries current, and shows whether the bank answers.
 import { accountName, showBalances, showTrialBalance } from "./balances.js";
 import { $, calendar, dayOf, element, figure, inside, link } from "./format.js";
+import { pause, watch } from "./live.js";
 import { changes } from "./payments.js";
 import "./forms.js";
 import { dropForeign } from "./sent.js";
@@ -8,8 +9,10 @@ import "./statement.js";
 
 const timeout = 5_000;
 const entriesPerPage = 40;
-const shown = { entries: new Set(), version: "" };
+const shown = { entries: new Set(), version: "", commands: null, changedAt: 0, perSecond: [] };
 let entriesWanted = entriesPerPage;
+let isWatching = false;
+let scrolling = 0;
 let wake = () => {};
 
 class ErrorStatus extends Error {}
@@ -20,15 +23,28 @@ async function get(url) {
   return response.json();
 }
 
+const number = value => value.toLocaleString("en-US");
+
 function showStats(stats) {
-  const number = value => value.toLocaleString("en-US");
   $("accounts").value = number(stats.accounts);
   $("movements").value = number(stats.movements);
   $("lag").value = stats.isLoading ? "loading the journal" : stats.lag === 0 ? "up to date" : `${number(stats.lag)} behind`;
-  $("rate").value = number(stats.perSecond.at(-1));
   $("total").textContent = `${number(stats.commands)} since the start`;
-  const top = Math.max(1, ...stats.perSecond);
-  const points = stats.perSecond.map((count, i) => `${(i * 300 / (stats.perSecond.length - 1)).toFixed(1)},${(54 - 50 * count / top).toFixed(1)}`);
+  showRate(stats.perSecond);
+  if (stats.commands !== shown.commands) shown.changedAt = performance.now();
+  shown.commands = stats.commands;
+  // A command shows in the rate only when its second has ended. After that, the chart moves on by itself.
+  const isSettled = performance.now() - shown.changedAt >= 1000 && stats.lag === 0 && !stats.isLoading;
+  clearInterval(scrolling);
+  if (isSettled) scrolling = setInterval(() => showRate([...shown.perSecond.slice(1), 0]), 1000);
+  return isSettled;
+}
+
+function showRate(perSecond) {
+  shown.perSecond = perSecond;
+  $("rate").value = number(perSecond.at(-1));
+  const top = Math.max(1, ...perSecond);
+  const points = perSecond.map((count, i) => `${(i * 300 / (perSecond.length - 1)).toFixed(1)},${(54 - 50 * count / top).toFixed(1)}`);
   $("spark").innerHTML = `<path class="area" d="M0,56L${points.join("L")}L300,56Z"/><path class="edge" d="M${points.join("L")}"/>`;
 }
 
@@ -71,7 +87,7 @@ async function refresh() {
     showEntries(entries);
     shown.version = version;
   }
-  showStats(stats);
+  return showStats(stats);
 }
 
 // Without an answer, the last figures stay on the page, marked as old; nothing may be shown as up to date.
@@ -82,17 +98,20 @@ function showConnection(state) {
   $("live").className = isLive ? "live on" : "live off";
   if ($("live").textContent !== state) $("live").textContent = state;
   if (isLive) return;
+  clearInterval(scrolling);
   $("lag").value = "unknown";
   $("rate").value = "\u2013";
 }
 
-// One refresh at a time, so that a late answer never replaces a newer one.
-async function poll() {
+// One refresh at a time, so that a late answer never replaces a newer one. Only an unsettled or failing bank is asked again unprompted.
+async function keepCurrent() {
   for (;;) {
     const woken = new Promise(resolve => { wake = resolve; });
-    showConnection(await refresh().then(() => "live", error => error instanceof ErrorStatus ? "unavailable" : "no answer"));
-    setTimeout(wake, 1000);
-    await woken;
+    const isSettled = await refresh().then(
+      settled => { showConnection("live"); return settled; },
+      error => showConnection(error instanceof ErrorStatus ? "unavailable" : "no answer"));
+    if (!document.hidden && !(isSettled && isWatching)) setTimeout(wake, 1000);
+    await Promise.all([woken, pause(200)]);
   }
 }
 
@@ -101,4 +120,8 @@ $("entries-more").addEventListener("click", () => {
   wake();
 });
 changes.addEventListener("change", () => wake());
-poll();
+watch("/live", isOpen => {
+  isWatching = isOpen;
+  wake();
+});
+keepCurrent();

@@ -1,6 +1,7 @@
 // An account's statement for a month, up to a day.
 import { mark, refusalOf, unmark } from "./fields.js";
 import { $, calendar, dayOf, element, figure, inside, link } from "./format.js";
+import { changes } from "./payments.js";
 
 const timeout = 15_000;
 const form = $("statement");
@@ -34,6 +35,7 @@ async function show(account, date, previous) {
   if (page?.field === "timeZone" && calendar.timeZone !== "UTC") {
     calendar.timeZone = "UTC";
     showTimeZone();
+    changes.dispatchEvent(new Event("change")); // the entries are dated in that zone too
     return show(account, date);
   }
   if (page?.detail && (response.status === 400 || response.status === 404)) {

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Daybook.Servers.Debian;
 using Bank.Tests.Running;
@@ -133,23 +132,23 @@ public sealed class PageTests(Browser shared)
         await Expect(page.Locator("#entries-more")).ToBeHiddenAsync();
     }
 
-    [SkippableFact(typeof(MissingToolException)), Soak]
-    public async Task A_balance_that_changes_after_its_movement_was_counted_is_shown()
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Another_clients_payment_is_shown_without_polling()
     {
         await using var visit = await Visit.StartAsync(shared);
-        await visit.Page.RouteAsync("**/stats", async route =>
-        {
-            var stats = JsonNode.Parse((await visit.Bank.GetAsync("/stats")).Body.GetRawText())!;
-            (stats["accounts"], stats["movements"], stats["lag"]) = (2, 2, 0);
-            await route.FulfillAsync(new() { ContentType = "application/json", Body = stats.ToJsonString() });
-        });
-        await Expect(visit.Page.Locator("#movements")).ToHaveTextAsync("2");
         await Expect(visit.Balance("bob")).ToHaveTextAsync("0.00");
+        await visit.Page.AddInitScriptAsync("""
+            const schedule = setTimeout;
+            window.setTimeout = (action, delay) => delay >= 1000 ? 0 : schedule(action, delay);
+            window.setInterval = () => 0;
+            """);
+        await visit.Page.ReloadAsync();
 
-        await visit.Bank.PostAsync("/deposits", """{"account":"bob","currency":"EUR","amount":"7"}""");
-
-        await Expect(visit.Balance("bob")).ToHaveTextAsync("7.00");
-        await visit.Page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.IgnoreErrors });
+        foreach (var balance in (string[])["7.00", "14.00", "21.00"])
+        {
+            await visit.Bank.PostAsync("/deposits", """{"account":"bob","currency":"EUR","amount":"7"}""");
+            await Expect(visit.Balance("bob")).ToHaveTextAsync(balance);
+        }
     }
 
     private static async Task ExpectWorkingExamplesAsync(Visit visit)

@@ -21,6 +21,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     private volatile Fault? _commands;
     private volatile Fault? _queries;
     private volatile TaskCompletionSource? _hang;
+    private volatile CancellationTokenSource _streams = new();
     private int _posts;
 
     private FaultyProxy(Uri bank)
@@ -41,11 +42,15 @@ internal sealed class FaultyProxy : IAsyncDisposable
         set => _commands = value;
     }
 
-    /// <summary>The same for all other requests.</summary>
+    /// <summary>The same for all other requests. Setting it cuts the streams that are open.</summary>
     public Fault? Queries
     {
         get => _queries;
-        set => _queries = value;
+        set
+        {
+            _queries = value;
+            Interlocked.Exchange(ref _streams, new()).Cancel();
+        }
     }
 
     /// <summary>How many commands the browser has sent.</summary>
@@ -67,6 +72,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     {
         Continue();
         await _app.StopAsync();
+        _streams.Dispose();
         await _app.DisposeAsync();
         _bank.Dispose();
     }
@@ -74,6 +80,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     private async Task ForwardAsync(HttpContext context)
     {
         using var request = new HttpRequestMessage(new HttpMethod(context.Request.Method), context.Request.GetEncodedPathAndQuery());
+        using var cut = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, _streams.Token);
         var fault = request.Method == HttpMethod.Post ? Commands : Queries;
         if (request.Method == HttpMethod.Post)
         {
@@ -84,12 +91,12 @@ internal sealed class FaultyProxy : IAsyncDisposable
         }
         if (_hang is { } hang && context.Request.Path != "/" && !Path.HasExtension(context.Request.Path.Value))
             await hang.Task;
-        using var answer = fault is { Arrives: false } ? null : await _bank.SendAsync(request);
+        using var answer = fault is { Arrives: false } ? null : await _bank.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         if (fault is null)
         {
             context.Response.StatusCode = (int)answer!.StatusCode;
             context.Response.ContentType = answer.Content.Headers.ContentType?.ToString();
-            await answer.Content.CopyToAsync(context.Response.Body);
+            await answer.Content.CopyToAsync(context.Response.Body, cut.Token);
         }
         else if (fault.Status is { } status)
         {
