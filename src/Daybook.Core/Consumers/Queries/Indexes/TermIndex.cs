@@ -4,16 +4,20 @@ using System.Text.Json;
 namespace Daybook.Projections.Queries;
 
 /// <summary>The definition of an index with many entries for a document, for storage providers: its words, or a list's elements.</summary>
-/// <param name="list">The list; null for an index of words.</param>
-/// <param name="properties">The one property of the list's elements, or the texts.</param>
 [Experimental("DAYBOOK900")]
-public sealed class TermIndex(QueryProperty? list, IReadOnlyList<QueryProperty> properties)
+public sealed class TermIndex
 {
+    internal TermIndex(QueryProperty? list, IReadOnlyList<QueryProperty> properties)
+    {
+        List = list;
+        Properties = properties;
+    }
+
     /// <summary>The list whose elements are indexed; null for an index of words.</summary>
-    public QueryProperty? List => list;
+    public QueryProperty? List { get; }
 
     /// <summary>The one indexed property of the elements, or the texts whose words are indexed.</summary>
-    public IReadOnlyList<QueryProperty> Properties => properties;
+    public IReadOnlyList<QueryProperty> Properties { get; }
 
     /// <inheritdoc cref="QueryIndex.Of"/>
     public static IReadOnlyList<TermIndex> Of<TDocument>(IDocumentProjection<TDocument> projection, JsonSerializerOptions json)
@@ -27,11 +31,11 @@ public sealed class TermIndex(QueryProperty? list, IReadOnlyList<QueryProperty> 
     /// <summary>Encodes a document's entries as <see cref="QueryIndex.EntryOf"/> does. Returns null if a value has another kind.</summary>
     public IReadOnlyList<byte[]>? EntriesOf(JsonElement document)
     {
-        var texts = list is null ? TextWords.Of(properties.Select(text => JsonConditions.TextAt(document, text)))
-            : JsonConditions.At(document, list) is { ValueKind: JsonValueKind.Array } elements
-                ? elements.EnumerateArray().Select(element => JsonConditions.TextAt(element, properties[0])).OfType<string>().Distinct()
+        var texts = List is null ? TextWords.Of(Properties.Select(text => JsonConditions.TextAt(document, text)))
+            : JsonConditions.At(document, List) is { ValueKind: JsonValueKind.Array } elements
+                ? elements.EnumerateArray().Select(element => JsonConditions.TextAt(element, Properties[0])).OfType<string>().Distinct()
                 : [];
-        var values = texts.Select(text => QueryValue.Parse(text, properties[0].Kind)).ToList();
+        var values = texts.Select(text => QueryValue.Parse(text, Properties[0].Kind)).ToList();
         return values.Contains(null) ? null : values.ConvertAll(value => Encode(value!.Value));
     }
 
@@ -39,21 +43,21 @@ public sealed class TermIndex(QueryProperty? list, IReadOnlyList<QueryProperty> 
     public IEnumerable<IReadOnlyList<byte[]>> StartsFor(QueryPlan plan)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        byte[] Entry(string text) => Encode(JsonConditions.Parse(text, properties[0]));
+        byte[] Entry(string text) => Encode(JsonConditions.Parse(text, Properties[0]));
         return plan.Conditions.SelectMany(condition => condition.Term.Conjuncts()).SelectMany(IEnumerable<byte[][]> (term) => term switch
         {
-            QueryTerm.Words words when list is null && words.Texts.Count == properties.Count
-                && words.Texts.Zip(properties).All(pair => pair.First.IsSame(pair.Second)) =>
+            QueryTerm.Words words when List is null && words.Texts.Count == Properties.Count
+                && words.Texts.Zip(Properties).All(pair => pair.First.IsSame(pair.Second)) =>
                 words.Prefixes.Select(byte[][] (prefix) => [Entry(prefix)[..^1]]), // without its terminator
-            QueryTerm.Has { List.Owner: null } has when list is not null && has.List.Property.IsSame(list)
-                && has.Member.IsSame(properties[0]) => [[.. has.Values.Select(Entry)]],
+            QueryTerm.Has { List.Owner: null } has when List is not null && has.List.Property.IsSame(List)
+                && has.Member.IsSame(Properties[0]) => [[.. has.Values.Select(Entry)]],
             _ => [],
         });
     }
 
     /// <inheritdoc cref="QueryIndex.ToString"/>
-    public override string ToString() => $"{(list is null ? "words" : "elements")} of " +
-        new QueryIndex([.. (list is null ? properties : [list, .. properties]).Select(property => new QuerySort(property, false))]);
+    public override string ToString() => $"{(List is null ? "words" : "elements")} of " +
+        new QueryIndex([.. (List is null ? Properties : [List, .. Properties]).Select(property => new QuerySort(property, false))]);
 
-    private byte[] Encode(QueryValue value) => QueryIndex.Encode(value, new QuerySort(properties[0], false));
+    private byte[] Encode(QueryValue value) => QueryIndex.Encode(value, new QuerySort(Properties[0], false));
 }
