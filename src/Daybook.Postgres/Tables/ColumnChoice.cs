@@ -6,7 +6,7 @@ internal readonly record struct ColumnChoice(string? Flags)
 {
     internal bool IsAll => Flags is null;
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the change names a column that it cannot set.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the change names a column it cannot set.</exception>
     internal static ColumnChoice Of<TRow>(RowChange<TRow> change, IReadOnlyList<TableColumn> columns)
         where TRow : class
     {

@@ -3,7 +3,6 @@ using Daybook.AspNetCore;
 using Daybook.Projections;
 using Daybook.Testing.Time;
 using Microsoft.AspNetCore.Authentication;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;

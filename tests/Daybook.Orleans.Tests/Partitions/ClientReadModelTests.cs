@@ -33,6 +33,31 @@ public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest
     }
 
     [SkippableFact(typeof(MissingToolException)), Integration]
+    public async Task Watches_in_a_client_and_on_a_silo_see_each_change_also_after_the_other_silo_has_left()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await using var cluster = new MemoryCluster(book => book.UsePurseTotals(postgres.ConnectionString));
+        var leaving = await cluster.AddAsync();
+        var staying = await cluster.AddAsync();
+        var client = await cluster.ConnectAsync();
+        using var limit = new CancellationTokenSource(3 * Wait.Limit);
+        await using var inClient = CountsOf(client);
+        await using var onSilo = CountsOf(staying);
+
+        for (var i = 1; i <= 8; i++)
+        {
+            if (i == 5)
+                await cluster.RemoveAsync(leaving);
+            await MemoryCluster.BookOf(staying).SendAsync(new Fill($"p{i}", 1), CommandId.From("fill", $"{i}"));
+            Assert.True(await inClient.MoveNextAsync() && await onSilo.MoveNextAsync());
+            Assert.Equal((i, i), (inClient.Current, onSilo.Current));
+        }
+
+        IAsyncEnumerator<long> CountsOf(IHost host) => host.Services.GetRequiredService<IReadModel<PurseTotal>>()
+            .WatchAsync((totals, token) => totals.Query().CountAsync(token)).GetAsyncEnumerator(limit.Token);
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Client_follows_the_silos_to_changed_code()
     {
         await using var postgres = await PostgresServer.StartAsync();

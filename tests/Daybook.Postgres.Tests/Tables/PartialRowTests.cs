@@ -71,7 +71,7 @@ public sealed class PartialRowTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     /// <summary>Makes a change, and applies it to the model.</summary>
-    private static object NextChange(Random random, SortedDictionary<int, Parcel> model, int keys)
+    private static RowChange<Parcel> NextChange(Random random, SortedDictionary<int, Parcel> model, int keys)
     {
         var row = new Parcel(random.Next(keys), random.Next(100), (Stage)random.Next(3), random.Next(4) == 0 ? null : $"n{random.Next(9)}");
         if (random.Next(10) == 0)
