@@ -21,7 +21,7 @@ internal sealed record Parcel(
     IReadOnlyDictionary<string, string?> Labels, Dictionary<string, int> Loose)
 {
     /// <summary>Ignores case, which its JSON does not show.</summary>
-    public Dictionary<string, int> Loose { get; init; } = new(Loose, StringComparer.OrdinalIgnoreCase);
+    public Dictionary<string, int> Loose { get; init; } = new(Loose ?? [], StringComparer.OrdinalIgnoreCase);
 }
 
 [Projection("parcels")]
