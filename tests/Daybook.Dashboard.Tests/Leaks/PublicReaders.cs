@@ -103,6 +103,7 @@ internal sealed class PublicReaders(MarkedBook book)
             await ((IEventStore)target).ReadAllAsync().CountAsync(each => !IsEarlierCopy(each.Recorded)),
         "SubscribeAsync" => await ((IEventStore)target).ReadAllAsync().CountAsync(),
         "SubscribeToTransactionsAsync" => await ((IEventStore)target).ReadTransactionsAsync().CountAsync(),
+        "WatchAsync" => 1,
         _ => int.MaxValue,
     };
 
@@ -120,6 +121,8 @@ internal sealed class PublicReaders(MarkedBook book)
             (List<object>, _) => [population.Keys[^1]],
             (List<IEnumerable> or List<IEnumerable<object>> or List<IReadOnlyCollection<string>>, _) => [population.Keys],
             (List<IReadOnlyList<(Type, object)>>, _) => [population.Keys.Select(key => (population.State, (object)key)).ToList()],
+            (List<Func<IReadModel<Level>, CancellationToken, ValueTask<object>>>, _) =>
+                [async ValueTask<object> (IReadModel<Level> all, CancellationToken token) => await all.Query().PageAsync(100, null, token)],
             (List<StreamVersion?>, _) => [null, new StreamVersion(1)],
             (List<DateTimeOffset>, _) => [DateTimeOffset.UtcNow],
             (List<CancellationToken>, _) => [CancellationToken.None],
