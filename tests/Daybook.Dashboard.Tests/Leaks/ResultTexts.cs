@@ -83,7 +83,20 @@ internal sealed class ResultTexts
             .Select(each => each.GetMethod)
             .Concat(type.GetMethods(Public).Where(each => each is { Name: "Deserialize", IsGenericMethod: false }));
         return getters.Where(getter => getter is { IsPublic: true } && getter.GetParameters().Length == 0)
-            .Select(getter => getter!.Invoke(value, BindingFlags.DoNotWrapExceptions, null, null, null))
+            .Select(getter => Get(getter!, value))
             .Concat(type.GetFields(Public).Select(field => field.GetValue(value)));
+    }
+
+    /// <summary>Only the recorded events of a stream's read can be deserialized.</summary>
+    private static object? Get(MethodInfo getter, object value)
+    {
+        try
+        {
+            return getter.Invoke(value, BindingFlags.DoNotWrapExceptions, null, null, null);
+        }
+        catch (DaybookException e) when (value is RecordedEvent && e.Code == ErrorCode.InvalidArgument)
+        {
+            return e;
+        }
     }
 }

@@ -119,6 +119,7 @@ public sealed class PublicSurfaceTests(RealServer server)
                     : new ZooKeeperOperation.Require("/"),
             },
             null, Array.Empty<ZooKeeperOperation>(), new ZooKeeperOperation[] { null! }],
+        (_, "names") => [new[] { "a" }, null, Array.Empty<string>(), new string[] { null! }],
         (_, "timeToLive" or "TimeToLive") => [null, TimeSpan.FromSeconds(1), TimeSpan.Zero, TimeSpan.MinValue, TimeSpan.MaxValue],
         (_, "prefix") when parameter.Member.DeclaringType == typeof(ZooKeeperCoordinator) => ["a", "/", .. ArgumentValues.OddTexts],
         (var type, _) when type == typeof(IReadOnlyList<ZooKeeperAcl>) =>
