@@ -1,7 +1,6 @@
 using Daybook.Benchmarks.Measuring;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Postgres;
-using Daybook.Postgres.Operations;
 using Daybook.Projections;
 
 namespace Daybook.Peers.Everyday;
@@ -34,7 +33,7 @@ public static class OrderHandlers
 }
 
 [Projection("orders")]
-public sealed class OrderViews : IDocumentProjection<OrderView>, IIndexedProjection<OrderView>
+public class OrderViews : IDocumentProjection<OrderView>, IIndexedProjection<OrderView>
 {
     public void DeclareIndexes(DocumentIndexes<OrderView> indexes)
     {
@@ -54,6 +53,9 @@ public sealed class OrderViews : IDocumentProjection<OrderView>, IIndexedProject
         _ => document,
     };
 }
+
+[Projection("orders", Version = 2)]
+public sealed class RebuiltOrderViews : OrderViews;
 
 /// <summary>A book on PostgreSQL with the default options. Its queries are current.</summary>
 internal sealed class DaybookOrders(Book book, string database, Orders orders) : IOrderStore
@@ -76,10 +78,8 @@ internal sealed class DaybookOrders(Book book, string database, Orders orders) :
             .OrderBy(total => total.Region, StringComparer.Ordinal).ToList(),
     };
 
-    public static async Task<DaybookOrders> OpenAsync(string database, Orders orders, int partitions) => new(
-        await new DaybookBuilder().UsePostgres(database).AddHandlers(typeof(OrderHandlers)).AddProjection<OrderViews, OrderView>()
-            .Configure(options => options.Partitions = partitions).OpenAsync(),
-        database, orders);
+    public static async Task<DaybookOrders> OpenAsync(string database, Orders orders, int partitions) =>
+        new(await NewBook(database, partitions).AddProjection<OrderViews, OrderView>().OpenAsync(), database, orders);
 
     public async Task ImportAsync()
     {
@@ -93,10 +93,22 @@ internal sealed class DaybookOrders(Book book, string database, Orders orders) :
         await book.Projections.EnsureCaughtUpAsync("orders");
     }
 
-    public Task RebuildAsync() =>
-        new ProjectionOperations(new PostgresProjectionOptions { ConnectionString = database }, TextWriter.Null).RebuildAsync("orders");
+    /// <summary>Restarts with a new version, which readers wait for as they do in Marten. A rebuild beside the old one is throttled.
+    /// </summary>
+    public async Task RebuildAsync()
+    {
+        Position[] ends = [.. book.Partitions.Select(each => new Position(each.Partition, each.Head!.Value.Plus(-1)))];
+        await book.DisposeAsync();
+        await using var next = await NewBook(database, ends.Length).AddProjection<RebuiltOrderViews, OrderView>().OpenAsync();
+        await Task.WhenAll(ends.Select(end => next.Projections.WaitForAsync("orders", end).AsTask()));
+        if (await next.ReadModel<OrderView>().GetAsync(Orders.Stream(orders.Count - 1)) is not { IsShipped: true })
+            throw new InvalidOperationException("The rebuild lacks the last order.");
+    }
 
     public ValueTask DisposeAsync() => book.DisposeAsync();
+
+    private static DaybookBuilder NewBook(string database, int partitions) =>
+        new DaybookBuilder().UsePostgres(database).AddHandlers(typeof(OrderHandlers)).Configure(options => options.Partitions = partitions);
 
     private static async Task<object?> PageAsync(DocumentQuery<OrderView> query) =>
         (await query.OrderByDescending(o => o.Number).PageAsync(20)).Items.Select(item => item.Value).ToList();

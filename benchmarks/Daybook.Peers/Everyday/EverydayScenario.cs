@@ -16,6 +16,9 @@ namespace Daybook.Peers.Everyday;
 /// <param name="overHttp">Whether each read goes through a web server in this process, which returns it as JSON.</param>
 internal sealed class EverydayScenario(bool overHttp) : IScenario
 {
+    /// <summary>For each row and system. One client leaves a core to the compiler.</summary>
+    private const double WarmUpSeconds = 3;
+
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
         var orders = new Orders(arguments.Accounts);
@@ -25,12 +28,17 @@ internal sealed class EverydayScenario(bool overHttp) : IScenario
         await TimeOnceAsync("import", store => store.ImportAsync());
         await using var web = await ServeAsync(ours, theirs);
         using var client = new HttpClient { BaseAddress = new(web.Urls.Single()) };
+        var rows = new OrderedDictionary<string, Func<int, Task<object?>>[]>();
         foreach (var (row, read) in ours.Reads)
         {
             Func<int, Task<object?>>[] reads = [read, theirs.Reads[row]];
             await RequireSameAsync(row, reads, orders);
-            if (overHttp)
-                reads = [.. Enumerable.Range(0, reads.Length).Select(system => Get(client, $"/{system}/{row}"))];
+            rows[row] = overHttp ? [Get(client, $"/0/{row}"), Get(client, $"/1/{row}")] : reads;
+            foreach (var warmed in rows[row])
+                await MeasureAsync(arguments, warmed, clients: 1, WarmUpSeconds);
+        }
+        foreach (var (row, reads) in rows)
+        {
             foreach (var clients in arguments.InFlight is { } given ? [given] : row is "document" or "page" ? [1, 16] : (int[])[1])
                 await CompareAsync(arguments, row, clients, reads);
         }
@@ -61,10 +69,7 @@ internal sealed class EverydayScenario(bool overHttp) : IScenario
         for (var round = 0; round <= arguments.Rounds; round++)
         {
             foreach (var (read, loads) in reads.Zip(rounds))
-            {
-                loads.Add(await ClosedLoop.MeasureAsync(
-                    clients, arguments.Seconds, async _ => await read(Random.Shared.Next(arguments.Accounts))));
-            }
+                loads.Add(await MeasureAsync(arguments, read, clients, arguments.Seconds));
         }
         // The first round warms up.
         var medians = Array.ConvertAll(rounds, loads => loads.Skip(1).OrderBy(load => load.PerSecond).ElementAt(arguments.Rounds / 2));
@@ -73,6 +78,10 @@ internal sealed class EverydayScenario(bool overHttp) : IScenario
             .Add("cpu_us_per_op", medians[0].CpuMicroseconds).Add("marten_cpu_us_per_op", medians[1].CpuMicroseconds)
             .Add("of_peer", medians[0].PerSecond / medians[1].PerSecond).Print();
     }
+
+    private static Task<LoadResult> MeasureAsync(
+        BenchmarkArguments arguments, Func<int, Task<object?>> read, int clients, double seconds) =>
+        ClosedLoop.MeasureAsync(clients, seconds, async _ => await read(Random.Shared.Next(arguments.Accounts)));
 
     private static async Task RequireSameAsync(string row, Func<int, Task<object?>>[] reads, Orders orders)
     {

@@ -3,6 +3,7 @@ using JasperFx.Events;
 using JasperFx.Events.Projections;
 using Marten;
 using Marten.Linq;
+using Marten.Linq.MatchesSql;
 using Npgsql;
 using Weasel.Postgresql.Tables;
 
@@ -88,8 +89,9 @@ internal sealed class MartenOrders(DocumentStore store, Orders orders) : IOrderS
     private static IQueryable<OrderView> WithWord(IQuerySession session, string word) =>
         session.Query<OrderView>().Where(o => o.PlainTextSearch(word));
 
+    /// <summary>Marten's own SQL for <c>Contains</c> cannot use the index of the column.</summary>
     private static IQueryable<OrderView> WithLabel(IQuerySession session, string label) =>
-        session.Query<OrderView>().Where(o => o.Labels.Contains(label));
+        session.Query<OrderView>().Where(o => o.MatchesSql("labels @> array[?]::varchar[]", label));
 
     private static Task<IReadOnlyList<OrderView>> PageAsync(IQueryable<OrderView> query) =>
         query.OrderByDescending(o => o.Number).Take(20).ToListAsync();
