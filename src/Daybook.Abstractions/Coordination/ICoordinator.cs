@@ -61,6 +61,7 @@ public interface ICoordinator
     /// Frees revocable leases whose holders do not respond through the coordinator. It first waits until they can no longer be valid. A
     /// holder that responds keeps its leases, and so does the holder of an ordinary lease.
     /// </summary>
+    /// <remarks>The former holder must see <see cref="ILease.Lost"/> once it reaches the coordinator again, even if it is idle.</remarks>
     /// <param name="names">The leases.</param>
     /// <param name="cancellationToken">Stops waiting. Some of the leases may have been freed.</param>
     /// <returns>False if one of them is still with the same holder. Default: false.</returns>

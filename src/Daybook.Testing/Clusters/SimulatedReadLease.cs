@@ -20,7 +20,8 @@ internal sealed class SimulatedReadLease(SimulatedLease held, SimulatedWorld wor
 
     private ClusterBug Bug => world.Settings.Bug;
 
-    /// <summary>Asks the holder for a renewal, and takes the lease if none arrives. The holder learns of that at its next one.</summary>
+    /// <summary>Asks the holder for a renewal, and takes the lease if none arrives. The holder learns of that at its next one, or
+    /// after some seconds.</summary>
     /// <param name="challenger">The process that waits.</param>
     /// <param name="leases">Where the lease is held.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -34,6 +35,7 @@ internal sealed class SimulatedReadLease(SimulatedLease held, SimulatedWorld wor
             return false;
         _isRevoked = true;
         leases.Release(_held);
+        _ = NoticeAsync();
         return true;
     }
 
@@ -52,6 +54,12 @@ internal sealed class SimulatedReadLease(SimulatedLease held, SimulatedWorld wor
             _renewedAt = Bug == ClusterBug.LeaseFromReply ? Holder.Time.GetTimestamp() : sentAt;
         else
             _held.Lose();
+    }
+
+    private async Task NoticeAsync()
+    {
+        await Holder.DelayAsync(4 * Duration, Holder.Time).ConfigureAwait(false);
+        _held.Lose();
     }
 
     private Task TravelAsync() =>

@@ -11,26 +11,23 @@ public sealed class QuickTakeoverTests
     public async Task Partitions_of_a_killed_or_frozen_silo_are_taken_while_its_session_lives(bool freezes)
     {
         await using var cluster = await SmallCluster.StartAsync();
-        var staying = await cluster.AddAsync();
+        var staying = cluster.Start();
+        await SmallCluster.OwnsAllAsync(staying);
         var failing = await cluster.AddAsync();
         using var client = await cluster.ConnectAsync();
         var payments = new Payments(client.Services.GetRequiredService<IDaybook>(), purses: 200);
         await payments.FillAsync(); // in all partitions
         using var over = new CancellationTokenSource();
         var paying = payments.MakeAsync(clients: 20, over.Token);
-        await Wait.UntilAsync(() => !OwnsAll(), "the silos share the partitions");
 
         await (freezes ? failing.PauseAsync() : failing.KillAsync());
 
-        await Wait.UntilAsync(OwnsAll, "the other silo owns all partitions");
+        await SmallCluster.OwnsAllAsync(staying);
         if (freezes)
             failing.Resume();
         await over.CancelAsync();
         await paying.WaitAsync(3 * Wait.Limit);
         await payments.CheckAsync();
         await client.StopAsync();
-
-        bool OwnsAll() => staying.OutputTail.Split('\n').Last(line => line.StartsWith("owns ", StringComparison.Ordinal))
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries).Length == 1 + Silo.PurseBook.Partitions;
     }
 }
