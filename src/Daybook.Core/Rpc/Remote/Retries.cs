@@ -10,7 +10,7 @@ namespace Daybook.Core.Rpc;
 /// </summary>
 /// <param name="limit">How long.</param>
 /// <param name="scheduler">Runs the pauses.</param>
-/// <param name="time">Measures them.</param>
+/// <param name="time">Measures the limit. A pause ends even if a test has stopped this clock.</param>
 internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider time)
 {
     public ValueTask<T> RunAsync<T>(Func<TimeSpan, ValueTask<T>> ask, bool isEndless, CancellationToken cancellationToken) =>
@@ -38,7 +38,7 @@ internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider 
                 attempts.Failed(e);
                 failed?.Invoke(e);
             }
-            await scheduler.DelayAsync(attempts.Pause, time, cancellationToken).ConfigureAwait(false);
+            await scheduler.DelayAsync(attempts.Pause, scheduler.RunningClock(time), cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -14,7 +14,7 @@ internal delegate ValueTask<byte[]> RpcCall(PartitionId partition, byte[] reques
 /// <param name="options">The timeout, and how many requests may be under way.</param>
 /// <param name="call">Carries the requests.</param>
 /// <param name="scheduler">Runs the pauses.</param>
-/// <param name="time">Measures them.</param>
+/// <param name="time">Measures the timeouts. A pause ends even if a test has stopped this clock.</param>
 internal sealed class RpcSender(
     Func<Guid> book, DaybookOptions options, RpcCall call, Scheduler scheduler, TimeProvider time)
 {
@@ -53,7 +53,7 @@ internal sealed class RpcSender(
                 {
                     attempts.Failed(e);
                 }
-                await scheduler.DelayAsync(attempts.Pause, time, CancellationToken.None).ConfigureAwait(false);
+                await scheduler.DelayAsync(attempts.Pause, scheduler.RunningClock(time), CancellationToken.None).ConfigureAwait(false);
             }
         }
         catch (InDoubtException e)
