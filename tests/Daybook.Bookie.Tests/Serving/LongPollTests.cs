@@ -17,6 +17,7 @@ public sealed class LongPollTests
         using var writer = await bookie.ConnectAsync();
         await writer.AddAsync(7, 0);
         var waiting = reader.ReadAsync(s_poll);
+        await Wait.UntilAsync(() => bookie.Service.WaitingPolls == 1, "the read waited");
         await writer.AddAsync(7, 5, lac: -1);
         Assert.False(waiting.IsCompleted);
 
@@ -36,6 +37,7 @@ public sealed class LongPollTests
         using var writer = await bookie.ConnectAsync();
         await writer.AddAsync(7, 0);
         var waiting = reader.ReadAsync(s_poll with { PreviousLac = new EntryId(3) });
+        await Wait.UntilAsync(() => bookie.Service.WaitingPolls == 1, "the read waited");
         await writer.WriteLacAsync(7, 9);
 
         var woken = (await waiting).Read!.Value;
