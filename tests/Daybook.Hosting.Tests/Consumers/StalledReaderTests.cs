@@ -59,10 +59,10 @@ public sealed class StalledReaderTests(ITestOutputHelper output)
         foreach (var text in (string[])["before", Witness.Hold, "new"])
             await bed.WriteAsync(text);
         await bed.HeldAsync();
+        var position = bed.Witness.Position; // after the restart, the consumer may connect only when the events have expired
         await bed.RestartAsync();
         await bed.Book.Expiry!.WorkAsync(rests: false, default);
 
-        var position = bed.Witness.Position;
         await bed.RestartAsync();
 
         using var client = new HttpClient();
