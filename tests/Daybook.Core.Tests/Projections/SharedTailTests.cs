@@ -63,6 +63,38 @@ public sealed class SharedTailTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Reader_just_ahead_of_a_read_in_flight_waits_and_then_shares()
+    {
+        using var behind = _tail.Join();
+        using var ahead = _tail.Join();
+        var (first, gate) = await HoldFirstReadAsync(behind);
+        _feed.Append("a", new Added(2));
+
+        var second = ahead.ReadAsync(new JournalOffset(1), 100, _lease, Runs.Limit);
+        gate.SetResult();
+
+        Assert.Equal(new Added(2), (await second)?.Events.Single().Body);
+        Assert.Equal(new Added(1), (await first)!.Events[0].Body);
+        Assert.NotNull(await behind.ReadAsync(new JournalOffset(1), 100, _lease, Runs.Limit));
+        Assert.Equal(2, _decoder.Decoded);
+    }
+
+    [Fact]
+    public async Task Reader_far_ahead_does_not_wait_for_the_catch_up_of_another()
+    {
+        using var behind = _tail.Join();
+        using var ahead = _tail.Join();
+        var (first, gate) = await HoldFirstReadAsync(behind);
+        for (var i = 0; i <= new ProjectionOptions().BatchRecords; i++)
+            _feed.Append("a", new Added(2));
+
+        Assert.Null(await ahead.ReadAsync(_feed.Head.Plus(-1), 100, _lease, Runs.Limit));
+
+        gate.SetResult();
+        Assert.NotNull(await first);
+    }
+
+    [Fact]
     public async Task Events_are_counted_once_until_the_last_batch_is_released()
     {
         _feed.Append("a", new Added(1));
@@ -120,6 +152,17 @@ public sealed class SharedTailTests : IAsyncLifetime
         Assert.Null(await waiting);
     }
 
+    /// <summary>Appends an event, and holds the tail's read of it before it is decoded.</summary>
+    private async Task<(Task<DecodedBatch?> Read, TaskCompletionSource Gate)> HoldFirstReadAsync(TailReader reader)
+    {
+        var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _decoder.Gate = gate.Task;
+        _feed.Append("a", new Added(1));
+        var read = reader.ReadAsync(default, 100, _lease, Runs.Limit).AsTask();
+        await _decoder.Reached.Task.WaitAsync(Runs.Limit);
+        return (read, gate);
+    }
+
     private async Task<JournalOffset> ReadToEndAsync(TailReader reader, JournalOffset from)
     {
         for (var left = 200_000; left > 0;)
@@ -137,6 +180,16 @@ public sealed class SharedTailTests : IAsyncLifetime
         private int _decoded;
 
         internal int Decoded => Volatile.Read(ref _decoded);
+
+        internal Task Gate { get; set; } = Task.CompletedTask;
+
+        internal TaskCompletionSource Reached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken)
+        {
+            Reached.TrySetResult();
+            return new(Gate);
+        }
 
         public object? Decode(RecordedEvent recorded)
         {

@@ -65,7 +65,8 @@ internal sealed class SharedTail(
         CancellationToken cancellationToken)
     {
         var head = feed.Head;
-        for (var hasWaited = false; ; hasWaited = true)
+        var hasWaited = false; // for a read that began at its offset
+        while (true)
         {
             long reads;
             lock (_lock)
@@ -76,12 +77,14 @@ internal sealed class SharedTail(
                     return null; // nobody to share with, or the read has failed
                 if (from >= _start && from < _end)
                     return Take(reader, maxEvents, head, lease);
-                if (from < _end || (_isReading && from > _end))
+                // A reader that is just ahead waits for the read in flight. Reading alone is quicker, so it would stay ahead for good.
+                if (from < _end || (_isReading && from > _end.Plus(options.BatchRecords)))
                     return null;
                 if (_isReading)
                     Release();
                 else
                     Begin(from);
+                hasWaited = from == _end;
             }
             await _read.WaitForAsync(() => Interlocked.Read(ref _reads) != reads, cancellationToken).ConfigureAwait(false);
         }
