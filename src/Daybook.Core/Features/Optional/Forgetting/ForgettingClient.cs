@@ -52,8 +52,9 @@ internal sealed class ForgettingClient(Book book, SubjectErasure erasure) : IFor
             foreach (var place in worker.Places)
                 await place.EditAsync(owner, removal, cancellationToken).ConfigureAwait(false);
         }
+        var clock = book.Scheduler.RunningClock(book.Time);
         for (var looks = 1; !await FollowAsync().ConfigureAwait(false); looks++)
-            await book.Scheduler.DelayAsync(s_pauses.After(looks), worker.Host.Time, cancellationToken).ConfigureAwait(false);
+            await book.Scheduler.DelayAsync(s_pauses.After(looks), clock, cancellationToken).ConfigureAwait(false);
         await worker.Host.PurgeAsync(cancellationToken).ConfigureAwait(false);
         foreach (var place in worker.Places)
             await place.FinishAsync(cancellationToken).ConfigureAwait(false);
