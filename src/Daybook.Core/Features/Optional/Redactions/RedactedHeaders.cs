@@ -12,6 +12,8 @@ internal static class RedactedHeaders
     public static bool AreNamedBy(string path) =>
         path.TrimStart('/').Split('.', '/')[0].Equals(Root, StringComparison.OrdinalIgnoreCase);
 
+    public static bool AreNamedBy(RedactionRequest request) => request.Fields.Any(each => AreNamedBy(each.Path));
+
     /// <summary>The same path as a pointer. The name of a header may contain dots.</summary>
     public static string PointerOf(string path) => path.Split('.', 2) is [[not '/', ..], var name] ? TokenOf(name, "").Pointer : path;
 

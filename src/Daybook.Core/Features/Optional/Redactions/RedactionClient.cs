@@ -100,7 +100,7 @@ internal sealed class RedactionClient(
         var (plan, report) = await planner.PlanAsync(request, token).ConfigureAwait(false);
         if (plan is null)
             return (null, report);
-        if (request.Fields.Any(each => RedactedHeaders.AreNamedBy(each.Path)))
+        if (RedactedHeaders.AreNamedBy(request))
             BookLevels.Require(level(), BookLevels.V07, "Redacting a header");
         var order = plan.ToOrder() with { Force = request.Force };
         var findings = await _removals.CheckAsync(order, [], token).ConfigureAwait(false);

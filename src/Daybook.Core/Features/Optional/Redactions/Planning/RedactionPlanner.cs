@@ -47,7 +47,7 @@ internal sealed class RedactionPlanner(
             Tenant = model.Codec.Reserved.ScopeOf(request.Stream).Tenant,
             CertainOnly = !request.IncludeDoubtful,
         };
-        if (request.Fields.Any(each => RedactedHeaders.AreNamedBy(each.Path)))
+        if (RedactedHeaders.AreNamedBy(request))
             plan = await WithWholeCommandsAsync(plan, cancellationToken).ConfigureAwait(false);
         if (!plan.ToOrder().Fits())
             throw TooLarge();
@@ -144,7 +144,8 @@ internal sealed class RedactionPlanner(
             await foreach (var recorded in partitions.KeptEventsAsync(new StreamId(found.Where), cancellationToken)
                 .TakeWhile(each => others.Count > 0 && each.Version.Value >= others[0]).ConfigureAwait(false))
             {
-                var (version, command) = (recorded.Version.Value, recorded.Metadata.CommandId.Value);
+                var version = recorded.Version.Value;
+                var command = recorded.Metadata.CommandId.Value;
                 if (others.Contains(version) && !EngineEvents.Has(recorded.Type) && plan.HeadersOf(command) is { Count: > 0 } headers)
                     patches.Add(new(found.Where, version, command, recorded.Type, headers));
             }
