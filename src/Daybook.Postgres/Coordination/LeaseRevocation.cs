@@ -43,7 +43,8 @@ internal sealed class LeaseRevocation(StoreDatabase database)
         var held = await ReadAsync(names, cancellationToken).ConfigureAwait(false);
         if (held.Exists(each => !each.IsRevocable))
             return false;
-        var (scheduler, time) = (database.Options.Scheduler, database.Options.Time);
+        var scheduler = database.Options.Scheduler;
+        var time = database.Options.Time;
         var began = time.GetTimestamp();
         var holders = held.Select(each => each.Holder).Distinct().ToArray();
         var duration = holders.Select(holder => DurationFor(holder.LeaseTime)).DefaultIfEmpty().Max();
