@@ -1,3 +1,4 @@
+using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Reactions;
 using Daybook.Reactions;
 
@@ -35,6 +36,28 @@ public sealed class FatalReplayTests
 
         Assert.True((await book.Book.ReplayAsync(letter)).Succeeded);
     });
+
+    [Fact]
+    public void F4_replay_whose_lease_lapses_before_the_call_makes_none_and_can_be_repeated()
+    {
+        var records = new DoubtfulCoordinator(new() { Scheduler = _script.Scheduler });
+        ScriptedBook.Run(_script, async book =>
+        {
+            var letter = await AddLetterAsync(book);
+            _script.FailWith(_ => null);
+            _script.Asked = _ => records.IsSure = false; // the call has its slot by then
+
+            var refusal = await Assert.ThrowsAnyAsync<DaybookException>(
+                () => book.Book.LocalLetters.ReplayAsync(letter.Reaction, letter.Stream, letter.Version).AsTask());
+
+            Assert.Equal(ErrorCode.NotOwner, refusal.Code);
+            Assert.Single(_script.Calls);
+            _script.Asked = _ => { };
+            records.IsSure = true;
+            Assert.True((await book.Book.ReplayAsync(letter)).Succeeded);
+            Assert.Equal([1, 2], _script.Calls.Select(call => call.Context.Attempt));
+        }, builder => builder.UseCoordinator(_ => new(records)).AddReaction<Scripted>());
+    }
 
     private async Task<DeadLetter> AddLetterAsync(ScriptedBook book)
     {

@@ -22,7 +22,8 @@ internal sealed class LetterReplay(LetterContext context, LetterIndex index, Let
             return Failed(recorded, refusal);
         var attempt = letter.Attempts + (letter.Unfinished?.Count ?? 0) + 1;
         var erasures = context.Decoder.Erasures;
-        if (await AttemptAsync(letter, () => target.DeliverAsync(recorded, attempt, cancellationToken)).ConfigureAwait(false) is { } error)
+        if (await AttemptAsync(letter, checkLease => target.DeliverAsync(recorded, attempt, checkLease, cancellationToken))
+            .ConfigureAwait(false) is { } error)
         {
             var failure = context.FailureOf(recorded, attempt, error);
             if (erasures != context.Decoder.Erasures)
@@ -39,21 +40,27 @@ internal sealed class LetterReplay(LetterContext context, LetterIndex index, Let
         return new ReplayResult(Error: null);
     }
 
-    private async ValueTask<Exception?> AttemptAsync(LetterRecord letter, Func<ValueTask<Exception?>> deliver)
+    private async ValueTask<Exception?> AttemptAsync(LetterRecord letter, Func<LeaseGuard, ValueTask<Exception?>> deliver)
     {
+        var partition = key.PartitionIn(context.Router.Map);
+        var unsure = PartitionErrors.Unsure(partition);
         try
         {
             await RecordAsync(new((letter.Unfinished?.Count ?? 0) + 1, context.Time.GetUtcNow())).ConfigureAwait(false);
-            var partition = key.PartitionIn(context.Router.Map);
-            return context.Router.FeedOf(partition)?.Lease is { } lease && await lease.ConfirmAsync().ConfigureAwait(false)
-                ? await deliver().ConfigureAwait(false)
-                : throw PartitionErrors.Unsure(partition);
+            var error = await deliver(RequireLeaseAsync).ConfigureAwait(false);
+            return error == unsure ? throw unsure : error;
         }
         catch
         {
             // It was cancelled or could not begin, and the process is alive.
             await RecordAsync(letter.Unfinished).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
+        }
+
+        async ValueTask RequireLeaseAsync(CancellationToken _)
+        {
+            if (context.Router.FeedOf(partition)?.Lease is not { } lease || !await lease.ConfirmAsync().ConfigureAwait(false))
+                throw unsure;
         }
     }
 

@@ -152,7 +152,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
             throw Retry(projected.Recorded, delivery, error);
         }
 
-        ValueTask CallAsync() => caller.CallAsync(projected, delivery, slots, run, run.Ending);
+        ValueTask CallAsync() => caller.CallAsync(projected, delivery, slots, run.AwaitLeaseAsync, run.Ending);
     }
 
     private async ValueTask GiveUpAsync(RecordedEvent recorded, Delivery delivery, Exception error)

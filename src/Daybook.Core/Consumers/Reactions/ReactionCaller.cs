@@ -43,10 +43,10 @@ internal sealed class ReactionCaller(string name, IReaction reaction, TimeProvid
     /// <param name="projected">The event.</param>
     /// <param name="delivery">Its attempts so far.</param>
     /// <param name="slots">Limits the concurrent calls.</param>
-    /// <param name="run">The run whose lease the call needs; null for a replay, which has checked it.</param>
+    /// <param name="checkLease">Is awaited right before the call.</param>
     /// <param name="cancellationToken">Ends the attempt.</param>
     public async ValueTask CallAsync(
-        ProjectedEvent projected, Delivery delivery, Slots slots, EffectRun? run, CancellationToken cancellationToken)
+        ProjectedEvent projected, Delivery delivery, Slots slots, LeaseGuard checkLease, CancellationToken cancellationToken)
     {
         var book = await BookAsync(cancellationToken).ConfigureAwait(false);
         book.Ambient.LeaveAll(); // a dead letter is replayed in the context of whoever asked for it
@@ -62,8 +62,7 @@ internal sealed class ReactionCaller(string name, IReaction reaction, TimeProvid
             if (await context.Book.OutcomeOfAsync(id, cancellationToken: cancellationToken).ConfigureAwait(false) is not null)
                 throw new DaybookException(ErrorCode.HandlerFailed, step.Error);
         }
-        if (run is not null)
-            await run.AwaitLeaseAsync(cancellationToken).ConfigureAwait(false);
+        await checkLease(cancellationToken).ConfigureAwait(false);
         await BookTelemetry.React(name, projected.Recorded, delivery.Attempts, cancellationToken)
             .RunAsync(_ => AttemptAsync(projected, delivery, context, book, cancellationToken)).ConfigureAwait(false);
     }

@@ -49,18 +49,18 @@ internal sealed class RegisteredReaction : SideEffect
 
     /// <summary>Makes one attempt outside the partition's order, with the same <see cref="ReactionContext.Id"/>. It records no progress,
     /// and throws what the reaction throws.</summary>
-    public async ValueTask RedeliverAsync(ProjectedEvent projected, int attempt, CancellationToken cancellationToken)
+    public async ValueTask RedeliverAsync(ProjectedEvent projected, int attempt, LeaseGuard checkLease, CancellationToken cancellationToken)
     {
         var slots = SlotsOf(projected.Recorded.Position.Partition, default);
         var delivery = new Delivery { Attempts = attempt, IsResumed = true };
         try
         {
-            await Caller.CallAsync(projected, delivery, slots, run: null, cancellationToken).ConfigureAwait(false);
+            await Caller.CallAsync(projected, delivery, slots, checkLease, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception) when (delivery.Commands is { MayResend: true })
         {
             // It failed on the recorded rejection of an earlier attempt. Only the next call sends that command again.
-            await Caller.CallAsync(projected, delivery, slots, run: null, cancellationToken).ConfigureAwait(false);
+            await Caller.CallAsync(projected, delivery, slots, checkLease, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -8,7 +8,8 @@ internal sealed record ReplayTarget(string Name, RegisteredReaction Reaction, IE
     /// <summary>Decodes an event as the reaction's runner would, and delivers it.</summary>
     /// <returns>Why that failed; null if it succeeded.</returns>
     /// <exception cref="DaybookException">The keys of personal data cannot be loaded, so no attempt was made.</exception>
-    public async ValueTask<Exception?> DeliverAsync(RecordedEvent recorded, int attempt, CancellationToken cancellationToken)
+    public async ValueTask<Exception?> DeliverAsync(
+        RecordedEvent recorded, int attempt, LeaseGuard checkLease, CancellationToken cancellationToken)
     {
         await Decoder.PrepareAsync([recorded], cancellationToken).ConfigureAwait(false);
         var decoded = BatchDecoder.Decode(
@@ -17,7 +18,7 @@ internal sealed record ReplayTarget(string Name, RegisteredReaction Reaction, IE
         try
         {
             foreach (var projected in decoded.Events)
-                await Reaction.RedeliverAsync(projected, attempt, cancellationToken).ConfigureAwait(false);
+                await Reaction.RedeliverAsync(projected, attempt, checkLease, cancellationToken).ConfigureAwait(false);
             return decoded.Poison?.InnerException;
         }
         catch (Exception error) when (!(error is OperationCanceledException && cancellationToken.IsCancellationRequested))

@@ -55,11 +55,13 @@ internal sealed class OutboxLetters(Book book) : ILetterSource
             : null;
     }
 
-    public async ValueTask<Exception?> DeliverAsync(RecordedEvent recorded, int attempt, CancellationToken cancellationToken)
+    public async ValueTask<Exception?> DeliverAsync(
+        RecordedEvent recorded, int attempt, LeaseGuard checkLease, CancellationToken cancellationToken)
     {
         var entry = EntryOf(recorded);
         if (book.Client.Models.Tenants.IsSuspended(entry.Scope().Tenant))
             return new DaybookException(ErrorCode.TenantSuspended, "The tenant is suspended. Resume it, then replay the letter.");
+        await checkLease(cancellationToken).ConfigureAwait(false);
         try
         {
             var (id, _) = await OutboxTargets.LastAttemptAsync(book.Client, entry, cancellationToken).ConfigureAwait(false);
