@@ -66,6 +66,7 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         var messages = Messages(claim, batch, published);
         if (messages.Count == 0)
             return claim.End?.Pair;
+        await AwaitLeaseAsync(claim.Feed, cancellationToken).ConfigureAwait(false);
         claim.IsSpent = true;
         claim.Memory.NoteAttempt(messages);
         try

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
@@ -112,6 +113,31 @@ public sealed class OutletProgressTests
 
         await Wait.UntilAsync(() => RestorableBook.StatusOf(book).State is ProjectionState.Stopped or ProjectionState.Parked, "it halted");
         Assert.Equal(ErrorCode.StaleEpoch, RestorableBook.StatusOf(book).Code);
+    }
+
+    [Fact]
+    public async Task F4_batch_whose_lease_lapses_while_it_is_prepared_waits_for_the_lease()
+    {
+        var records = new DoubtfulCoordinator();
+        var hasLapsed = false;
+        await using var book = await new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(records))
+            .UseProjectionSink(_ => new(new MemoryProjections())).Configure(o => o.Partitions = 1).AddEvent<Noted>()
+            .AddOutlet("notes", _broker, Lapse).OpenAsync();
+
+        var noting = NoteAsync(book, 1);
+        await Wait.UntilAsync(() => records.Doubts > 5 || _broker.Numbers.Any(), "the outlet had asked for its lease several times");
+
+        Assert.Empty(_broker.Numbers);
+        records.IsSure = true;
+        await book.Projections.WaitForAsync("reaction:notes", await noting);
+        Assert.Equal([1], _broker.Numbers);
+
+        Message? Lapse(ProjectedEvent projected)
+        {
+            if (!Interlocked.Exchange(ref hasLapsed, true))
+                records.IsSure = false;
+            return Message.Of(projected);
+        }
     }
 
     private int Logged(string text) => _log.Lines.Count(line => line.Contains(text, StringComparison.Ordinal));

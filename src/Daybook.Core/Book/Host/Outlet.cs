@@ -79,6 +79,10 @@ internal abstract partial class Outlet(Func<ProjectedEvent, object?> selector)
         _context!.Book is not { } book
         || (await book.Storage.ReadJournalAsync(feed.Partition, cancellationToken).ConfigureAwait(false))?.Epoch > feed.Epoch;
 
+    /// <summary>Waits until no other process can own a partition. Await it again before publishing if other calls came between.</summary>
+    protected ValueTask AwaitLeaseAsync(IEventFeed feed, CancellationToken cancellationToken) =>
+        EffectRun.AwaitLeaseAsync(feed, _context!, cancellationToken);
+
     /// <summary>Claims a partition at the destination, after the sink has accepted the epoch.</summary>
     /// <returns>The last message there; null if there is none.</returns>
     protected abstract ValueTask<(JournalOffset Offset, Guid Id)?> ClaimAsync(IEventFeed feed, CancellationToken cancellationToken);

@@ -49,12 +49,15 @@ internal sealed class EffectRun
     public bool HasLease => Feed is not PartitionFeed { Lease.IsValid: false };
 
     /// <summary>Waits for <see cref="HasLease"/>. Nothing fences a side effect, so await it right before each (invariant F4).</summary>
-    public async ValueTask AwaitLeaseAsync(CancellationToken cancellationToken)
+    public ValueTask AwaitLeaseAsync(CancellationToken cancellationToken) => AwaitLeaseAsync(Feed, Context, cancellationToken);
+
+    /// <summary>The same for the partition of a feed.</summary>
+    public static async ValueTask AwaitLeaseAsync(IEventFeed feed, ProjectionRunnerContext context, CancellationToken cancellationToken)
     {
-        var scheduler = Context.Scheduler;
-        while (Feed is PartitionFeed { Lease: { } lease }
+        var scheduler = context.Scheduler;
+        while (feed is PartitionFeed { Lease: { } lease }
             && !await lease.ConfirmAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false))
-            await scheduler.DelayAsync(s_leaseRetry, scheduler.RunningClock(Context.Time), cancellationToken).ConfigureAwait(false);
+            await scheduler.DelayAsync(s_leaseRetry, scheduler.RunningClock(context.Time), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Waits for a condition that depends on the progress, the failures or the side effect's own state.</summary>
