@@ -32,19 +32,11 @@ internal sealed class ProcessCoordinator(
     public ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default) =>
         ReachAsync(() => records.ListAsync(prefix, cancellationToken), cancellationToken);
 
-    public async ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default)
-    {
-        await ReachAsync(cancellationToken).ConfigureAwait(false);
-        await session.Link.ForWrite().PassAsync(LinkFault.Both, session.Process, cancellationToken).ConfigureAwait(false);
-        return await leases.AcquireAsync(session, name, cancellationToken).ConfigureAwait(false);
-    }
+    public ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default) =>
+        AcquireAsync(name, null, cancellationToken);
 
-    public async ValueTask<ILease> AcquireRevocableAsync(string name, CancellationToken cancellationToken = default)
-    {
-        var lease = (SimulatedLease)await AcquireAsync(name, cancellationToken).ConfigureAwait(false);
-        lease.Revocable = MakeRevocable?.Invoke(lease);
-        return lease.Revocable ?? (ILease)lease;
-    }
+    public ValueTask<ILease> AcquireRevocableAsync(string name, CancellationToken cancellationToken = default) =>
+        AcquireAsync(name, MakeRevocable, cancellationToken);
 
     public async ValueTask<bool> RevokeAsync(IReadOnlyList<string> names, CancellationToken cancellationToken = default)
     {
@@ -53,6 +45,14 @@ internal sealed class ProcessCoordinator(
             .Select(held => held.Revocable?.RevokeAsync(session, leases, cancellationToken) ?? Task.FromResult(false)))
             .ConfigureAwait(false);
         return !results.Contains(false);
+    }
+
+    private async ValueTask<ILease> AcquireAsync(
+        string name, Func<SimulatedLease, SimulatedReadLease>? makeRevocable, CancellationToken cancellationToken)
+    {
+        await ReachAsync(cancellationToken).ConfigureAwait(false);
+        await session.Link.ForWrite().PassAsync(LinkFault.Both, session.Process, cancellationToken).ConfigureAwait(false);
+        return await leases.AcquireAsync(session, name, makeRevocable, cancellationToken).ConfigureAwait(false);
     }
 
     private ICoordinator ForWrite()

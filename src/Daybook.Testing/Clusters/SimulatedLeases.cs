@@ -8,13 +8,15 @@ internal sealed class SimulatedLeases(ClusterBug bug)
 {
     private readonly SortedDictionary<string, Queue> _queues = new(StringComparer.Ordinal);
 
-    public async ValueTask<ILease> AcquireAsync(SimulatedSession session, string name, CancellationToken cancellationToken)
+    /// <summary>A lease is made revocable when it is granted, because its process may have crashed by then.</summary>
+    public async ValueTask<ILease> AcquireAsync(
+        SimulatedSession session, string name, Func<SimulatedLease, SimulatedReadLease>? makeRevocable, CancellationToken cancellationToken)
     {
         if (!_queues.TryGetValue(name, out var queue))
             _queues.Add(name, queue = new Queue());
         if (bug == ClusterBug.TrustedDirectory)
             return new SimulatedLease(session, name, queue.Epoch = queue.Epoch.Next, this);
-        var waiter = new Waiter(session, new Promise<ILease>(session.Process));
+        var waiter = new Waiter(session, new Promise<ILease>(session.Process), makeRevocable);
         queue.Waiting.Add(waiter);
         Grant(name, queue);
         using var cancelling = cancellationToken.UnsafeRegister(_ =>
@@ -66,7 +68,8 @@ internal sealed class SimulatedLeases(ClusterBug bug)
         queue.Holder = new SimulatedLease(next.Session, name, queue.Epoch = bug == ClusterBug.ReusedEpoch ? new Epoch(1) : queue.Epoch.Next,
             this);
         next.Session.Add(queue.Holder);
-        next.Turn.TrySetResult(queue.Holder);
+        queue.Holder.Revocable = next.MakeRevocable?.Invoke(queue.Holder);
+        next.Turn.TrySetResult(queue.Holder.Revocable ?? (ILease)queue.Holder);
     }
 
     private sealed class Queue
@@ -78,5 +81,5 @@ internal sealed class SimulatedLeases(ClusterBug bug)
         public Epoch Epoch { get; set; }
     }
 
-    private sealed record Waiter(SimulatedSession Session, Promise<ILease> Turn);
+    private sealed record Waiter(SimulatedSession Session, Promise<ILease> Turn, Func<SimulatedLease, SimulatedReadLease>? MakeRevocable);
 }

@@ -36,24 +36,29 @@ internal sealed partial class Suspicions(Scheduler scheduler, TimeProvider time,
             if (IsDue(peer) && node.Level.Value >= BookLevels.V07 && Array.FindAll(partitions, each => !node.Owns(each)) is [_, ..] others)
             {
                 var ending = new CancellationTokenSource();
-                _attempts[peer] = new Attempt(time.GetTimestamp(), RevokeAsync(node, peer, others, ending.Token), ending);
+                var followsSuccess = _attempts.GetValueOrDefault(peer) is { HasSucceeded: true };
+                var revoking = RevokeAsync(node, peer, others, logs: !followsSuccess, ending.Token);
+                _attempts[peer] = new Attempt(time.GetTimestamp(), revoking, ending, followsSuccess);
             }
         }
         node.Suspect([.. _attempts.Where(each => IsUnanswered(each.Value)).Select(each => each.Key)]);
     }
 
+    /// <summary>A success is repeated too while the partitions have no owner: the next process in line may have failed as well.</summary>
     private bool IsDue(object peer) => _attempts.Values.Count(attempt => !attempt.Revoking.IsCompleted) < MostAtOnce
-        && (!_attempts.TryGetValue(peer, out var last) || (last.HasFailed && time.GetElapsedTime(last.Began) >= s_repeat));
+        && (!_attempts.TryGetValue(peer, out var last) || (last.Revoking.IsCompleted && time.GetElapsedTime(last.Began) >= s_repeat));
 
-    private bool IsUnanswered(Attempt attempt) => !attempt.HasFailed && time.GetElapsedTime(attempt.Began) >= s_response;
+    private bool IsUnanswered(Attempt attempt) =>
+        attempt.FollowsSuccess || (!attempt.HasFailed && time.GetElapsedTime(attempt.Began) >= s_response);
 
-    private async Task<bool> RevokeAsync(BookNode node, object peer, PartitionId[] partitions, CancellationToken ending)
+    private async Task<bool> RevokeAsync(BookNode node, object peer, PartitionId[] partitions, bool logs, CancellationToken ending)
     {
         try
         {
             if (node.Stores is not { } stores || !await stores.RevokeLeasesAsync(partitions, ending).ConfigureAwait(false))
                 return false;
-            LogRevoked(logger, peer, partitions.Length);
+            if (logs)
+                LogRevoked(logger, peer, partitions.Length);
             return true;
         }
         catch (Exception e) when (e is DaybookException or OperationCanceledException)
@@ -66,8 +71,10 @@ internal sealed partial class Suspicions(Scheduler scheduler, TimeProvider time,
         "{Process} responds neither to this process nor to the coordinator. Its {Count} partitions are taken over")]
     private static partial void LogRevoked(ILogger logger, object process, int count);
 
-    private sealed record Attempt(long Began, Task<bool> Revoking, CancellationTokenSource Ending)
+    private sealed record Attempt(long Began, Task<bool> Revoking, CancellationTokenSource Ending, bool FollowsSuccess)
     {
-        public bool HasFailed => Revoking is { IsCompleted: true } and not { IsCompletedSuccessfully: true, Result: true };
+        public bool HasSucceeded => FollowsSuccess || Revoking is { IsCompletedSuccessfully: true, Result: true };
+
+        public bool HasFailed => Revoking.IsCompleted && !HasSucceeded;
     }
 }

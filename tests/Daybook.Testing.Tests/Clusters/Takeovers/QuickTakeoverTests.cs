@@ -1,3 +1,6 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -35,6 +38,35 @@ public sealed class QuickTakeoverTests
         Assert.Empty(traffic.Failures);
         await traffic.AssertReadModelsAreCurrentAsync().ConfigureAwait(false);
     });
+
+    /// <summary>As on ZooKeeper, a freed lease goes to the next process in line, even if that is dead.</summary>
+    [Theory, InlineData(0), InlineData(1)]
+    public void Replica_that_dies_with_the_owner_costs_one_more_challenge(int waiter) => Run(isSpread: false, async (cluster, traffic) =>
+    {
+        var failedAt = traffic.Now;
+        var owner = traffic.Owners[0]!;
+        cluster.Nodes.Where(node => node != owner).ElementAt(waiter).Crash();
+        owner.Crash();
+
+        await traffic.RunAsync(seconds: 8).ConfigureAwait(false);
+
+        Assert.InRange((traffic.LastMove - failedAt).TotalSeconds, 1.5, 4);
+        Assert.Empty(traffic.Failures);
+    });
+
+    /// <summary>A book stays at that level while it may have a process of 0.6.0, which trusts its session.</summary>
+    [Theory, InlineData(true), InlineData(false)]
+    public void Killed_owner_of_a_book_at_the_previous_level_keeps_its_partitions_until_its_session_ends(bool isSpread) =>
+        Run(isSpread, async (_, traffic) =>
+        {
+            var failedAt = traffic.Now;
+            traffic.Owners[0]!.Crash();
+
+            await traffic.RunAsync(seconds: 20).ConfigureAwait(false);
+
+            Assert.InRange((traffic.LastMove - failedAt).TotalSeconds, 8, 15);
+            await traffic.AssertReadModelsAreCurrentAsync().ConfigureAwait(false);
+        }, level: BookLevels.V06);
 
     /// <summary>Lost connections make every short silence suspicious, as when the certificate changes.</summary>
     [Theory, InlineData(true), InlineData(false)]
@@ -92,7 +124,8 @@ public sealed class QuickTakeoverTests
             calls.Add((node, partition, running?.Nodes.Any(other => other != node && other.Owns(partition)) == true))));
     }
 
-    private static void Run(bool isSpread, Func<SimulatedCluster, Traffic, Task> test, Action<SimulatedNode, DaybookBuilder>? add = null)
+    private static void Run(
+        bool isSpread, Func<SimulatedCluster, Traffic, Task> test, Action<SimulatedNode, DaybookBuilder>? add = null, Version? level = null)
     {
         var settings = new ClusterSettings
         {
@@ -104,6 +137,7 @@ public sealed class QuickTakeoverTests
             RevokesLeases = true,
             FaultEvery = Timeout.InfiniteTimeSpan,
             BookOfNode = (node, _) => NewBook(book => add?.Invoke(node, book)),
+            WatchRecords = records => level is null ? records : AtLevel(records, level),
         };
         SimulatedCluster.Run(seed: 1, NewBook(_ => { }), async cluster =>
         {
@@ -111,6 +145,14 @@ public sealed class QuickTakeoverTests
             await traffic.SettleAsync().ConfigureAwait(false);
             await test(cluster, traffic).ConfigureAwait(false);
         }, settings);
+    }
+
+    /// <summary>The records are in memory, so these calls do not block.</summary>
+    private static ICoordinator AtLevel(ICoordinator records, Version level)
+    {
+        if (records.ReadAsync(BookKeys.Naming).AsTask().Result is null)
+            records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, new(level))).AsTask().Wait();
+        return records;
     }
 
     private static DaybookBuilder NewBook(Action<DaybookBuilder> add)
