@@ -23,11 +23,12 @@ public sealed class MessageBundlerTests
     }
 
     [Fact]
-    public void Aborts_refusals_and_votes_that_need_the_lease_travel_alone()
+    public void Aborts_refusals_and_messages_that_need_the_lease_travel_alone()
     {
         TransactionMessage[] before =
         [
             Decision(1, true), Decision(1, false), new VoteMessage(Of(1), s_sender, null) { IsFromMemory = true },
+            new AppliedMessage(Of(1), s_sender) { IsFromMemory = true },
             new VoteMessage(Of(1), s_sender, new DaybookException(ErrorCode.NotOwner, "No.")),
         ];
         var messages = before.ToList();

@@ -10,5 +10,5 @@ internal sealed class BundleMessage(List<TransactionMessage> messages) : Transac
     /// <summary>Whether a message can be part of a bundle. It must have no values of the application, which may fail to be sent, need no
     /// valid lease, and be harmless if it overtakes others.</summary>
     public static bool Takes(TransactionMessage message) =>
-        message is VoteMessage { Refusal: null, IsFromMemory: false } or DecisionMessage { Commit: true } or AppliedMessage;
+        !message.NeedsLease && message is VoteMessage { Refusal: null } or DecisionMessage { Commit: true } or AppliedMessage;
 }

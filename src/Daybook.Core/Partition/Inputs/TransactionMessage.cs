@@ -21,6 +21,10 @@ internal abstract class TransactionMessage(TransactionId transaction, PartitionI
     /// <summary>The partition it comes from.</summary>
     public virtual PartitionId From => Transaction.Coordinator;
 
+    /// <summary>Whether it says something that no append proves, so that only an owner with a valid lease may send it (invariant F4).
+    /// </summary>
+    public virtual bool NeedsLease => false;
+
     /// <summary>The answer of a partition that cannot take it; null when none is needed.</summary>
     public virtual TransactionMessage? RefusedBy(DaybookException why) => null;
 }
@@ -65,6 +69,8 @@ internal sealed class GrantMessage(
     public StreamState[] States { get; } = states;
 
     public DaybookException? Error { get; } = error;
+
+    public override bool NeedsLease => true;
 
     /// <summary>True if the states are known to be durable. It is not sent to other processes, which get only durable states.</summary>
     public bool IsDurable { get; init; }
@@ -135,6 +141,8 @@ internal sealed class VoteMessage(TransactionId transaction, PartitionId from, D
     /// <summary>True when no record stands behind a yes: it may only be given under a valid lease.</summary>
     public bool IsFromMemory { get; init; }
 
+    public override bool NeedsLease => IsFromMemory;
+
     /// <summary>What is sent in its place when the lease is not valid.</summary>
     public VoteMessage Refused(DaybookException why) => new(Transaction, From, why);
 }
@@ -165,6 +173,12 @@ internal sealed class QueryMessage(TransactionId transaction, PartitionId from) 
 /// <summary>A participant has durably resolved; the coordinator may forget it.</summary>
 internal sealed class AppliedMessage(TransactionId transaction, PartitionId from) : OutcomeMessage(transaction, from)
 {
+    /// <summary>True if the participant did not know one of the transactions. It has resolved that earlier, unless it was replaced: then
+    /// its successor may have prepared it, and would abort it once the coordinator has forgotten it (invariant T7).</summary>
+    public bool IsFromMemory { get; set; }
+
+    public override bool NeedsLease => IsFromMemory;
+
     public override PartitionId To => Transaction.Coordinator;
 
     public override PartitionId From => Participant;

@@ -60,7 +60,7 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
         _bundler.Bundle(messages);
         foreach (var message in messages)
         {
-            if (message is GrantMessage or VoteMessage { IsFromMemory: true } && !IsConfirmedNow())
+            if (message.NeedsLease && !IsConfirmedNow())
                 _ = SendConfirmedAsync(message);
             else
                 send(message);
@@ -74,8 +74,14 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
     private async Task<Reply> ConfirmedAsync(Reply reply) =>
         await lease.ConfirmAsync().ConfigureAwait(false) ? reply : new Reply(reply.Request, PartitionErrors.Unsure(partition));
 
-    private async Task SendConfirmedAsync(TransactionMessage message) =>
-        send(await lease.ConfirmAsync().ConfigureAwait(false) ? message
-            : message is GrantMessage grant ? grant.Refused(PartitionErrors.Unsure(partition))
-            : ((VoteMessage)message).Refused(PartitionErrors.Unsure(partition)));
+    /// <summary>An acknowledgement has no refusal. It is dropped, and the coordinator repeats its commit.</summary>
+    private async Task SendConfirmedAsync(TransactionMessage message)
+    {
+        if (await lease.ConfirmAsync().ConfigureAwait(false))
+            send(message);
+        else if (message is GrantMessage grant)
+            send(grant.Refused(PartitionErrors.Unsure(partition)));
+        else if (message is VoteMessage vote)
+            send(vote.Refused(PartitionErrors.Unsure(partition)));
+    }
 }

@@ -17,13 +17,16 @@ internal sealed class Acknowledgements(PartitionContext context)
     private long _sinceIdle;
 
     /// <summary>Notes a commit whose resolved record has been written, though it may not be durable yet.</summary>
-    public void Add(TransactionId id)
+    /// <param name="id">The transaction.</param>
+    /// <param name="isKnown">False if nothing is prepared for it here, so that no record is written now.</param>
+    public void Add(TransactionId id, bool isKnown)
     {
         ref var message = ref CollectionsMarshal.GetValueRefOrAddDefault(_unsent, id.Coordinator, out _);
         if (message is null)
             message = new AppliedMessage(id, context.Id);
         else
             message.Add(id);
+        message.IsFromMemory |= !isKnown;
     }
 
     /// <summary>Called after each commit message.</summary>

@@ -238,7 +238,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     {
         var branch = _branches.Find(id); // null if the commit is repeated
         if (branch is null or { IsPrepared: true })
-            _acknowledgements.Add(id);
+            _acknowledgements.Add(id, isKnown: branch is not null);
         if (branch is { IsPrepared: true })
             _branches.CommitUpTo(branch, id);
         if (branch is { IsPrepared: false })
