@@ -97,6 +97,18 @@ public sealed class JournalTests
     }
 
     [Fact]
+    public async Task J2_loser_of_a_race_does_not_report_the_empty_ledger_that_the_winner_has_deleted()
+    {
+        await (await TakeOverAsync(1)).DisposeAsync();
+        var coordinator = new InterruptedCoordinator(_coordinator) { AfterUpdate = async _ => await TakeOverAsync(7) };
+
+        var lost = await Assert.ThrowsAsync<DaybookException>(async () =>
+            await new JournalTakeover(_ledgers, coordinator, s_journal, Scheduler.ThreadPool).RunAsync(new Epoch(5), default));
+
+        Assert.Equal(ErrorCode.StaleEpoch, lost.Code);
+    }
+
+    [Fact]
     public async Task J2_takeover_begins_again_while_the_earlier_owner_changes_the_manifest()
     {
         var old = await TakeOverAsync(1);

@@ -77,7 +77,7 @@ internal sealed class JournalTakeover(
                     }
                     throw new DaybookException(ErrorCode.StaleEpoch, $"Another owner took over '{_key}' at the same time.");
                 default:
-                    effect = await StepAsync(machine, effect, cancellationToken).ConfigureAwait(false);
+                    effect = await StepUnlessOvertakenAsync(machine, effect, cancellationToken).ConfigureAwait(false);
                     break;
             }
         }
@@ -87,6 +87,23 @@ internal sealed class JournalTakeover(
     private async ValueTask<bool> HasSameOwnerAsync(CancellationToken cancellationToken) =>
         _found is not null && await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false) is { } now
         && JournalManifest.Parse(_key, now.Value.Span).Epoch == _found.Epoch;
+
+    /// <summary>A later owner deletes the last ledger if it is empty. That is a lost race, and no loss of data.</summary>
+    private async ValueTask<TakeoverEffect> StepUnlessOvertakenAsync(
+        TakeoverMachine machine, TakeoverEffect effect, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await StepAsync(machine, effect, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e)
+            when (e.Code == ErrorCode.NoSuchLedger && effect is TakeoverEffect.OpenLedger or TakeoverEffect.RecoverLedger)
+        {
+            if ((await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false))?.Version == machine.ManifestVersion)
+                throw;
+            return machine.WriteLost();
+        }
+    }
 
     private async ValueTask<TakeoverEffect> StepAsync(TakeoverMachine machine, TakeoverEffect effect, CancellationToken cancellationToken)
     {

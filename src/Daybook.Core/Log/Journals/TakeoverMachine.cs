@@ -77,6 +77,9 @@ internal sealed class TakeoverMachine(Epoch leaseEpoch, Version? level = null)
     /// <summary>The offset the next record will have.</summary>
     public JournalOffset Next { get; private set; }
 
+    /// <summary>The version of the manifest that this takeover last read or wrote.</summary>
+    public long? ManifestVersion => _version;
+
     private TakeoverEffect.CreateLedger Create(LedgerId? previous) => new(_manifest.Epoch, Next, previous);
 }
 
