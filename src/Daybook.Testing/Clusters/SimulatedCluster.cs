@@ -151,11 +151,13 @@ public sealed class SimulatedCluster
     }
 
     /// <summary>Asks one process after the other until one answers.</summary>
-    internal async ValueTask<T> InsistAsync<T>(Func<Book, ValueTask<T>> ask)
+    /// <param name="ask">The request.</param>
+    /// <param name="patience">How long to wait for each; two seconds by default.</param>
+    internal async ValueTask<T> InsistAsync<T>(Func<Book, ValueTask<T>> ask, TimeSpan? patience = null)
     {
         while (true)
         {
-            if (await TryAskAsync(ask).ConfigureAwait(false) is (true, var answer))
+            if (await TryAskAsync(ask, patience).ConfigureAwait(false) is (true, var answer))
                 return answer!;
             await PauseAsync().ConfigureAwait(false);
         }
@@ -275,32 +277,32 @@ public sealed class SimulatedCluster
         : string.Join(", ", book.Partitions.Select(
             p => $"{p.Partition} {(p.IsOwned ? $"epoch {p.Epoch}, head {p.Head}, stalled for {p.StalledFor}" : p.Error)}"));
 
-    private async ValueTask<(bool IsAnswered, T? Answer)> TryAskAsync<T>(Func<Book, ValueTask<T>> ask)
+    private async ValueTask<(bool IsAnswered, T? Answer)> TryAskAsync<T>(Func<Book, ValueTask<T>> ask, TimeSpan? patience = null)
     {
-        var answer = await AskAsync(ask).ConfigureAwait(false);
+        var answer = await AskAsync(ask, patience).ConfigureAwait(false);
         return IsUnanswered(answer) ? default : (true, await answer.ConfigureAwait(false));
     }
 
     /// <summary>Asks the process that answered last, or another one that takes itself for an owner.</summary>
     /// <returns>The answer or the error. That is not thrown: clients get thousands of them while a partition has no owner.</returns>
-    private async ValueTask<Task<T>> AskAsync<T>(Func<Book, ValueTask<T>> ask)
+    private async ValueTask<Task<T>> AskAsync<T>(Func<Book, ValueTask<T>> ask, TimeSpan? patience = null)
     {
         var owners = Random.Next(4) == 0 ? Array.FindAll(_nodes, one => one.IsOwner) : [];
         var asked = owners.Length > 0 ? Array.IndexOf(_nodes, owners[Random.Next(owners.Length)]) : _last;
-        var answer = Ask(_nodes[asked], ask);
+        var answer = Ask(_nodes[asked], ask, patience ?? s_patience);
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _last = answer.IsCompletedSuccessfully ? asked : (asked + 1) % _nodes.Length;
         await _world.Scheduler.YieldAsync().ConfigureAwait(false); // the client goes on in its own process
         return answer;
     }
 
-    private Task<T> Ask<T>(SimulatedNode node, Func<Book, ValueTask<T>> ask)
+    private Task<T> Ask<T>(SimulatedNode node, Func<Book, ValueTask<T>> ask, TimeSpan patience)
     {
         if (node.Book is not { } book)
             return Task.FromException<T>(new DaybookException(ErrorCode.Unavailable, "The node is not running."));
         try
         {
-            return ask(book).AsTask().WaitAsync(s_patience, Time, node.Gone);
+            return ask(book).AsTask().WaitAsync(patience, Time, node.Gone);
         }
         catch (Exception e)
         {

@@ -10,6 +10,10 @@ internal sealed class Trails(SimulatedCluster cluster)
 {
     private const int Count = 7;
 
+    /// <summary>A repeated query queues for the locks anew. While messages are lost, impatient clients would keep that queue longer than
+    /// their patience for good.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
+
     private readonly List<Operation<ListTransaction, ListTransaction>> _history = [];
     private long _now;
 
@@ -69,7 +73,7 @@ internal sealed class Trails(SimulatedCluster cluster)
     }
 
     private async Task LookAsync(int key) =>
-        Add(++_now, await cluster.InsistAsync(book => book.QueryAsync<Seen[]>(new Look(key))).ConfigureAwait(false));
+        Add(++_now, await cluster.InsistAsync(book => book.QueryAsync<Seen[]>(new Look(key)), s_patience).ConfigureAwait(false));
 
     private void Add(long began, Seen[] seen, params ListOperation[] appends) => _history.Add(new(
         _history.Count, new ProcessId(_history.Count), new(seen.Select(each => ListOperation.Read($"{each.Key}")).Concat(appends)),
