@@ -40,6 +40,7 @@ internal sealed class PostgresReactionCheckpoints(PostgresDatabase database, Che
     public async ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, JournalOffset first,
         CancellationToken cancellationToken = default)
     {
+        database.Pool.Watch.NoteClaim(); // the insert can be blocked too
         return await database.InTransactionAsync(
             isDurable: true,
             async connection =>

@@ -42,6 +42,7 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
     internal async Task<JournalOffset?> ClaimAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken)
     {
+        database.Pool.Watch.NoteClaim();
         if (build.Number == 1 && database.Entry is { } entry) // a later build was ordered by an operator
             await entry.CheckAsync(connection, cancellationToken).ConfigureAwait(false);
         var claim = At(_claim, partition, epoch.Value);

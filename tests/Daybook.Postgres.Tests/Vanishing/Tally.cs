@@ -12,10 +12,13 @@ namespace Daybook.Postgres.Tests.Vanishing;
 internal sealed class Tally(Func<NpgsqlConnection, Task>? then = null) : IRawProjection
 {
     /// <summary>The writer of a process of its own, with the pool that <c>UsePostgres</c> would give it.</summary>
-    internal IProjectionWriter WriterAt(Site site, string connectionString, string schema = "daybook")
+    internal IProjectionWriter WriterAt(Site site, string connectionString, string schema = "daybook") =>
+        WriterAt(site, Site.OptionsFor(connectionString) with { Schema = schema }, connectionString);
+
+    internal IProjectionWriter WriterAt(Site site, PostgresOptions options, string connectionString)
     {
-        var pool = new ConnectionPool(StorePools.Of(Site.OptionsFor(connectionString) with { Schema = schema }));
-        return site.Parts.Own(new PostgresProjections(new() { ConnectionString = connectionString, Schema = schema, Pool = pool }))
+        var pool = new ConnectionPool(StorePools.Of(options));
+        return site.Parts.Own(new PostgresProjections(new() { ConnectionString = connectionString, Schema = options.Schema, Pool = pool }))
             .Writer(this);
     }
 

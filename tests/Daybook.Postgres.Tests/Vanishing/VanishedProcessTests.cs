@@ -83,6 +83,28 @@ public abstract class VanishedProcessTests
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
+    public async Task Successor_waits_for_the_transaction_of_a_replaced_owner_only_as_long_as_a_revocation()
+    {
+        await using var site = await StartAsync();
+        var ended = new TaskCompletionSource();
+        var dead = new Tally(_ => ended.Task).WriterAt(site, site.Doomed);
+        await dead.StartAsync(default, new Epoch(1));
+        _ = dead.ApplyAsync(Batches.Of(0, "a")).AsTask();
+        await site.SessionAsync("state = 'idle in transaction' and query like 'update%tally%'");
+        site.Vanish();
+        var log = new LogLines();
+        var options = OptionsFor(site.Healthy) with { LeaseTime = TimeSpan.FromSeconds(10), Logging = log };
+
+        var successor = new Tally().WriterAt(site, options, site.Healthy);
+        await successor.StartAsync(default, new Epoch(2));
+        await successor.ApplyAsync(Batches.Of(0, 2, 0, "a")).AsTask().WaitAsync(Wait.Limit);
+
+        await Wait.UntilAsync(() => log.Lines.Any(line => line.Contains("Ended", StringComparison.Ordinal)), "it was logged");
+        Assert.Contains(log.Lines, line => line.Contains("no sign of life for 00:00:03", StringComparison.Ordinal));
+        ended.SetResult();
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Key_is_added_although_another_key_of_the_subject_is_uncommitted()
     {
         await using var site = await StartAsync();

@@ -24,8 +24,10 @@ internal sealed class Suspects(TimeSpan patience)
     internal bool ArePending { get; private set; }
 
     /// <summary>Notes a look. A suspect that it lacks starts over.</summary>
+    /// <param name="found">The transactions without a sign of life.</param>
+    /// <param name="limit">How long one may be observed like that; at most the patience.</param>
     /// <returns>The transactions to end.</returns>
-    internal List<Suspect> Observe(List<Sighting> found)
+    internal List<Suspect> Observe(List<Sighting> found, TimeSpan limit)
     {
         var gap = TimeSpan.FromTicks(Math.Min(TimeProvider.System.GetElapsedTime(_lookedAt).Ticks, _longestGap.Ticks));
         var earlier = _observed;
@@ -34,7 +36,7 @@ internal sealed class Suspects(TimeSpan patience)
             seen => seen.Suspect, seen => earlier.TryGetValue(seen.Suspect, out var sum) ? sum + gap : TimeSpan.Zero);
         ArePending = found.Exists(seen => seen.MayEnd);
         return [.. found.Where(seen => seen.MayEnd && earlier.ContainsKey(seen.Suspect)
-            && (_observed[seen.Suspect] >= patience || seen.Stalled >= patience)).Select(seen => seen.Suspect)];
+            && (_observed[seen.Suspect] >= limit || seen.Stalled >= patience)).Select(seen => seen.Suspect)];
     }
 
     internal void Clear()

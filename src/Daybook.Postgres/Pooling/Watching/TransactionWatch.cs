@@ -1,4 +1,5 @@
 using Daybook.Jobs;
+using Daybook.Postgres.Coordination;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
 using Daybook.Scheduling;
@@ -25,6 +26,7 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
     private readonly TimeSpan _slow = TimeSpan.FromSeconds(Math.Clamp(plan.Patience.TotalSeconds / 5, 0.25, 1));
     private volatile Tuple<string, long>? _lockHolders;
     private Job? _job;
+    private long? _claimedAt;
     private bool _isRunning;
     private bool _isStarting;
     private bool _isRequested;
@@ -70,6 +72,13 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
     {
         lock (_mutex)
             _work.Remove(work);
+    }
+
+    /// <summary>Notes that this process takes a consumer over. For a while, it then waits only as long as a revocation does.</summary>
+    internal void NoteClaim()
+    {
+        lock (_mutex)
+            _claimedAt = TimeProvider.System.GetTimestamp();
     }
 
     /// <summary>Looks although nothing is slow, for a statement that skips locked rows.</summary>
@@ -145,10 +154,11 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
             var (found, holders) = await _survey.RunAsync(connection, tickets).ConfigureAwait(false);
             if (holders is not null)
                 _lockHolders = new(holders, TimeProvider.System.GetTimestamp());
-            foreach (var abandoned in _suspects.Observe(found))
+            var patience = PatienceNow();
+            foreach (var abandoned in _suspects.Observe(found, patience))
             {
                 if (await _survey.TerminateAsync(connection, abandoned).ConfigureAwait(false))
-                    LogEnded(Logger, abandoned.Backend, pool.ToString(), plan.Patience);
+                    LogEnded(Logger, abandoned.Backend, pool.ToString(), patience);
             }
         }
         catch (Exception error)
@@ -157,6 +167,17 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
             if (error is NpgsqlException { InnerException: TimeoutException })
                 pool.Clear();
             throw;
+        }
+    }
+
+    /// <summary>What blocks a process just after a claim most likely belongs to the owner that it has replaced.</summary>
+    private TimeSpan PatienceNow()
+    {
+        lock (_mutex)
+        {
+            return _claimedAt is { } at && TimeProvider.System.GetElapsedTime(at) < 2 * plan.Patience
+                ? new[] { LeaseRevocation.DurationFor(plan.Patience), plan.Patience }.Min()
+                : plan.Patience;
         }
     }
 
