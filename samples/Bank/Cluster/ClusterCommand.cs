@@ -10,6 +10,8 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
     private const int Silos = 3;
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
+    private readonly TakeoverClock _takeovers = new(cluster, own);
+
     /// <summary>Runs until <c>quit</c>, the end of the input, or a signal such as that of Ctrl+C.
     /// Then nothing of the cluster is left.</summary>
     /// <exception cref="IOException">A program is missing, or a part of the cluster has not started.</exception>
@@ -62,7 +64,7 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
         while (true)
         {
             screen.Show([.. ClusterTable.Of(cluster.Silos, own), work.ToString(), await readModels.ReadAsync(cancellationToken),
-                $"Dashboard: {dashboard}"]);
+                .. _takeovers.Lines, $"Dashboard: {dashboard}"]);
             await Task.Delay(s_interval, cancellationToken);
         }
     }
@@ -71,11 +73,11 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
     {
         using var input = new StreamReader(Console.OpenStandardInput());
         while (await input.ReadLineAsync(cancellationToken).AsTask().WaitAsync(cancellationToken) is { } line && line.Trim() != "quit")
-            screen.Answer(await ObeyAsync(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
+            screen.Answer(await ObeyAsync(line.Split(' ', StringSplitOptions.RemoveEmptyEntries), cancellationToken));
     }
 
     /// <returns>The answer to show; empty where the table shows the effect.</returns>
-    private async Task<string> ObeyAsync(string[] words)
+    private async Task<string> ObeyAsync(string[] words, CancellationToken cancellationToken)
     {
         switch (words)
         {
@@ -88,7 +90,10 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
                 return "Silo 0 is this program; 'quit' ends it.";
             case [var verb, var number] when SignalOf(verb) is { } signal:
                 var silo = cluster.Silos.FirstOrDefault(silo => silo.Number.ToString(CultureInfo.InvariantCulture) == number);
-                silo?.Send(signal);
+                if (silo is not null && signal is ChildSignal.Kill or ChildSignal.Stop)
+                    _ = _takeovers.FailAsync(silo, signal, cancellationToken);
+                else
+                    silo?.Send(signal);
                 return silo is null ? $"There is no silo {number}." : "";
             default:
                 return $"'{string.Join(' ', words)}' is not a command.";

@@ -14,6 +14,8 @@ internal sealed class Silo(int number)
     /// <summary>The epoch of each partition that the silo believes to own. Another silo may have a newer one.</summary>
     public IReadOnlyDictionary<int, long> Owned => _process.ExitCode is null ? Volatile.Read(ref _owned) : new Dictionary<int, long>();
 
+    public bool IsFrozen => _isFrozen;
+
     /// <summary>Starts the process.</summary>
     public async Task<ChildProcess> StartAsync(ClusterStore store) =>
         _process = await BuiltProgram.StartAsync("Bank", ["silo", .. store.Arguments], OnLine);

@@ -39,6 +39,9 @@ internal sealed class ClusterProcess : IAsyncDisposable
     /// <summary>How many movements of money the read models show.</summary>
     public long ShownMovements { get; private set; }
 
+    /// <summary>The line about the last takeover.</summary>
+    public string Takeover { get; private set; } = "";
+
     /// <summary>Whether each partition is owned by a silo.</summary>
     public bool IsOwned => _silos.Values.Sum(line => line.Count(c => c == ':')) == Partitions;
 
@@ -131,6 +134,8 @@ internal sealed class ClusterProcess : IAsyncDisposable
             (IsImported, ImportedEntries) = (state == "Imported", Number(words[1]));
             (Entries, Commands) = (Number(words[3]), Number(words[^3]));
         }
+        if (words is ["Takeover", ..])
+            Takeover = line;
         if (words is ["Dashboard:", var address])
             Dashboard = new Uri($"{address}/");
         if (words is ["PostgreSQL", "shows", _, "accounts", "and", var movements, "movements", ..])

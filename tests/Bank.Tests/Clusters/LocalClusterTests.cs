@@ -22,6 +22,7 @@ public sealed class LocalClusterTests
         await cluster.ReadTableAsync();
         Assert.False(cluster.IsImported, "The import ended before the silo was killed.");
         await cluster.ShowsAsync(() => cluster.IsOwned);
+        await cluster.ShowsAsync(() => cluster.Takeover.StartsWith("Takeover from silo 2:", StringComparison.Ordinal));
         await cluster.DashboardShowsAsync(silos - 1);
         await cluster.ShowsAsync(() => cluster.IsImported);
         await cluster.ShowsAsync(() => cluster.ShownMovements >= cluster.Entries);
