@@ -32,8 +32,8 @@ public sealed record PostgresOptions
     public bool MigratesSchema { get; init; } = true;
 
     /// <summary>
-    /// How long a crashed or disconnected process keeps its partitions before another process can take over. It also limits how long that
-    /// process's transactions can block others. From 1 second to 10 minutes. Default 5 s.
+    /// How long a crashed or disconnected process keeps its partitions before a standby can take over. Replicas and silos usually take
+    /// over sooner. It also limits how long that process's transactions can block others. From 1 second to 10 minutes. Default 5 s.
     /// </summary>
     public TimeSpan LeaseTime { get; init; } = TimeSpan.FromSeconds(5);
 
