@@ -1,5 +1,5 @@
-using Daybook.Coordination;
 using Daybook.Postgres.Store;
+using Daybook.Postgres.Watching;
 
 namespace Daybook.Postgres.Coordination;
 
@@ -31,9 +31,6 @@ internal sealed class LeaseRevocation(StoreDatabase database)
 
     internal static string MarkOf(Guid session, string name) => $"{Mark}{session}/{name}";
 
-    /// <summary>How long a challenger waits for a session. It renews five times in its lease time.</summary>
-    internal static TimeSpan DurationFor(TimeSpan leaseTime) => new[] { ReadLease.Duration, leaseTime * 0.3 }.Max();
-
     /// <param name="names">The leases.</param>
     /// <param name="waiting">Is called before each pause.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -47,7 +44,7 @@ internal sealed class LeaseRevocation(StoreDatabase database)
         var time = database.Options.Time;
         var began = time.GetTimestamp();
         var holders = held.Select(each => each.Holder).Distinct().ToArray();
-        var duration = holders.Select(holder => DurationFor(holder.LeaseTime)).DefaultIfEmpty().Max();
+        var duration = holders.Select(holder => RevocationTime.For(holder.LeaseTime)).DefaultIfEmpty().Max();
         while (held.Count > 0)
         {
             waiting();

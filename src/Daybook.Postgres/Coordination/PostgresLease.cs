@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Postgres.Watching;
 using Daybook.Scheduling;
 
 namespace Daybook.Postgres.Coordination;
@@ -52,7 +53,7 @@ internal sealed class PostgresLease(string name, Epoch epoch, PostgresOptions op
     private async Task LoseAsync() => await options.Scheduler.CancelAsync(_lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private sealed class Short(PostgresLease held, PostgresOptions options, Func<Task> renew)
-        : ReadLease(held, LeaseRevocation.DurationFor(options.LeaseTime), options.Time)
+        : ReadLease(held, RevocationTime.For(options.LeaseTime), options.Time)
     {
         private readonly PostgresLease _held = held;
 

@@ -3,6 +3,7 @@ using Daybook.Postgres.Coordination;
 using Daybook.Postgres.Store;
 using Daybook.Postgres.Tests.Store;
 using Daybook.Postgres.Tests.Support;
+using Daybook.Postgres.Watching;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
@@ -14,7 +15,7 @@ namespace Daybook.Postgres.Tests.Coordination;
 [Collection(SharedPostgresCollection.Name), Integration]
 public sealed class RevocationTests(SharedPostgres postgres) : IAsyncLifetime
 {
-    private static readonly TimeSpan s_duration = LeaseRevocation.DurationFor(Wait.Limit);
+    private static readonly TimeSpan s_duration = RevocationTime.For(Wait.Limit);
 
     private readonly OpenedParts _parts = new();
     private readonly SettableClock _clock = new();

@@ -1,5 +1,4 @@
 using Daybook.Jobs;
-using Daybook.Postgres.Coordination;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
 using Daybook.Scheduling;
@@ -176,7 +175,7 @@ internal sealed partial class TransactionWatch(ConnectionPool pool, PoolPlan pla
         lock (_mutex)
         {
             return _claimedAt is { } at && TimeProvider.System.GetElapsedTime(at) < 2 * plan.Patience
-                ? new[] { LeaseRevocation.DurationFor(plan.Patience), plan.Patience }.Min()
+                ? new[] { RevocationTime.For(plan.Patience), plan.Patience }.Min()
                 : plan.Patience;
         }
     }
