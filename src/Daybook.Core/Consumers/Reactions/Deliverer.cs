@@ -12,6 +12,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
     /// <summary>After so many, the reaction gives up even if its policy has no limit.</summary>
     private const int MostCrashes = 5;
 
+    private readonly LeaseGuard _checkLease = run.AwaitLeaseAsync;
     private readonly StoredAttempts? _attempts = run.Effect.InBook is { } book ? new StoredAttempts(run, book) : null;
     private volatile HashSet<Guid> _skipped = [];
     private volatile LocalDeadLetters? _letters;
@@ -152,7 +153,7 @@ internal sealed class Deliverer(EffectRun run, ReactionCaller caller, RetryPolic
             throw Retry(projected.Recorded, delivery, error);
         }
 
-        ValueTask CallAsync() => caller.CallAsync(projected, delivery, slots, run.AwaitLeaseAsync, run.Ending);
+        ValueTask CallAsync() => caller.CallAsync(projected, delivery, slots, _checkLease, run.Ending);
     }
 
     private async ValueTask GiveUpAsync(RecordedEvent recorded, Delivery delivery, Exception error)
