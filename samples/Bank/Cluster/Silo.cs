@@ -6,7 +6,6 @@ internal sealed class Silo(int number)
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ChildProcess _process = null!;
     private IReadOnlyDictionary<int, long> _owned = new Dictionary<int, long>();
-    private bool _isFrozen;
 
     /// <summary>Counts up from 1; a silo that has ended keeps its number.</summary>
     public int Number => number;
@@ -14,7 +13,7 @@ internal sealed class Silo(int number)
     /// <summary>The epoch of each partition that the silo believes to own. Another silo may have a newer one.</summary>
     public IReadOnlyDictionary<int, long> Owned => _process.ExitCode is null ? Volatile.Read(ref _owned) : new Dictionary<int, long>();
 
-    public bool IsFrozen => _isFrozen;
+    public bool IsFrozen { get; private set; }
 
     /// <summary>Starts the process.</summary>
     public async Task<ChildProcess> StartAsync(ClusterStore store) =>
@@ -28,14 +27,14 @@ internal sealed class Silo(int number)
     {
         _process.Send(signal);
         if (signal is ChildSignal.Stop or ChildSignal.Continue)
-            _isFrozen = signal == ChildSignal.Stop;
+            IsFrozen = signal == ChildSignal.Stop;
     }
 
     /// <summary>The number of the silo, its process and its state.</summary>
     public override string ToString() => ClusterTable.Title(number, _process.Id, State);
 
     private string State => _process.ExitCode is { } code ? $"ended {code}"
-        : _isFrozen ? "frozen" : _joined.Task.IsCompleted ? "runs" : "starts";
+        : IsFrozen ? "frozen" : _joined.Task.IsCompleted ? "runs" : "starts";
 
     private void OnLine(string line)
     {
