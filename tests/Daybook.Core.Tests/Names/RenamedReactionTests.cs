@@ -54,6 +54,20 @@ public sealed class RenamedReactionTests
     }
 
     [Fact]
+    public async Task Process_without_handlers_opens_despite_a_backlog_and_does_not_excuse_a_later_removal()
+    {
+        await using (var book = await Of<FailingAfterStep>().OpenAsync())
+        {
+            await book.Send(new Hold("a"));
+            await ErrorAsync(book, "after its step");
+        }
+
+        await RunAsync(_book.Builder());
+
+        await _book.RefuseAsync(Without(), "'mail' is gone, and has unhandled events");
+    }
+
+    [Fact]
     public async Task Reaction_can_be_replaced_once_it_is_retired()
     {
         await LeaveBacklogAsync<Mail>();

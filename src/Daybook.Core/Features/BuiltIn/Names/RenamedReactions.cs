@@ -13,13 +13,16 @@ internal sealed class RenamedReactions(NameCheck check)
 
     private static readonly EventAudience s_audience = EventAudience.Default with { SkipsHistory = true };
 
+    /// <summary>A process without the application's code, such as the tool's import, is not a release and removes nothing.</summary>
+    private bool IsMaintenance => !check.Model.Aggregates.Any() && !check.Consumers.Classes.Any();
+
     public static string PlainNameOf(string reaction) => new ProjectionId(reaction, 1).PlainName;
 
     public async ValueTask CheckAsync(CancellationToken cancellationToken)
     {
         string[] own = [FailedTimers.Id.Name, TimerWriter.Identity.Name];
         string[] registered = [.. check.Consumers.Reactions.Keys.Except(own).Order(StringComparer.Ordinal)];
-        if (registered.Length == 0 && check.Recorded.NamesIn(Group).Length == 0)
+        if (registered.Length == 0 && (IsMaintenance || check.Recorded.NamesIn(Group).Length == 0))
             return;
         foreach (var name in check.Consumers.OfHost.Except(own))
             check.Declare(HostId(name));
