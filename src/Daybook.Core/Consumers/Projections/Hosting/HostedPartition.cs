@@ -63,7 +63,13 @@ internal sealed class HostedPartition(IEventFeed feed, ProjectionRunnerContext c
             : null;
 
     /// <summary>Calls back when its owner is gone. An owner can outlive the host of a plugin, and must not keep that in memory.</summary>
-    public void WhenLost(Action lost) => _lost = Ownership.UnsafeRegister(_ => lost(), null);
+    public void WhenLost(Action lost) => _lost = Ownership.UnsafeRegister(
+        _ =>
+        {
+            _lost = default; // a registration that has run still references the token's other callbacks, and so the former owner
+            lost();
+        },
+        null);
 
     public ValueTask DisposeAsync()
     {

@@ -158,6 +158,7 @@ internal sealed class RunnerJob : IAsyncDisposable
 
     private void Disown()
     {
+        _ownership = default; // a registration that has run keeps the former owner in memory
         _mayRestart = false;
         Context.Jobs.Remove(_job!);
     }
