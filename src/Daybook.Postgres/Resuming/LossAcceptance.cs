@@ -20,6 +20,9 @@ internal sealed class LossAcceptance(StoreServer server, ServerCheck check, Serv
     private readonly PostgresOptions _options = server.Options with { SkipsServerChecks = true };
     private readonly Guid _id = facts.History;
 
+    /// <summary>False for a copy or a restore, whose certificate may be another book's, or one that was rotated since.</summary>
+    internal bool KeepsCertificate { get; init; }
+
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
         await check.RecordLossAsync(facts, cancellationToken).ConfigureAwait(false);
@@ -27,6 +30,8 @@ internal sealed class LossAcceptance(StoreServer server, ServerCheck check, Serv
         {
             if (await BookRollback.ReadIdAsync(coordinator, cancellationToken).ConfigureAwait(false) is { } former)
                 await RelabelAsync(coordinator, former, cancellationToken).ConfigureAwait(false);
+            if (KeepsCertificate)
+                await BookRollback.KeepCertificateAsync(coordinator, _id, cancellationToken).ConfigureAwait(false);
             await BookRollback.ChangeIdAsync(coordinator, _id, cancellationToken).ConfigureAwait(false);
         }
         await check.WriteAsync($"""

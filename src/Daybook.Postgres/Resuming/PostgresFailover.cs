@@ -31,10 +31,13 @@ public static class PostgresFailover
 
     /// <summary>Does what <see cref="AcceptLossAsync"/> does, even if the book is not stopped.</summary>
     internal static Task StartNewHistoryAsync(PostgresOptions options, CancellationToken cancellationToken) =>
-        ResumeAsync(options, onlyIfStopped: false, AcceptAsync, cancellationToken);
+        ResumeAsync(options, onlyIfStopped: false,
+            static (server, check, facts, token) => new LossAcceptance(server, check, facts).RunAsync(token), cancellationToken);
 
     private static Task AcceptAsync(StoreServer server, ServerCheck check, ServerFacts facts, CancellationToken cancellationToken) =>
-        new LossAcceptance(server, check, facts).RunAsync(cancellationToken);
+        new LossAcceptance(server, check, facts) { KeepsCertificate = !IsCopy(facts) }.RunAsync(cancellationToken);
+
+    private static bool IsCopy(ServerFacts facts) => facts.Change is ServerChange.Tables or ServerChange.Cluster;
 
     /// <summary>Records that a copy of the database replaces its original.</summary>
     internal static async Task AdoptCopyAsync(PostgresOptions options, CancellationToken cancellationToken)
@@ -49,7 +52,7 @@ public static class PostgresFailover
     {
         if (facts.IsLost)
             throw FailoverErrors.Lost(server);
-        if (facts.Change is ServerChange.Tables or ServerChange.Cluster)
+        if (IsCopy(facts))
             await AdoptCopyAsync(server.Options, cancellationToken).ConfigureAwait(false);
         await check.AdoptAsync(facts, cancellationToken).ConfigureAwait(false);
     }

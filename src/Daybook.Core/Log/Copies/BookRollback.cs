@@ -49,6 +49,17 @@ public static class BookRollback
     }
 
     /// <summary>
+    /// Keeps the certificate of a book's replicas and silos for its next id, which would otherwise get a new one. Call it before
+    /// <see cref="ChangeIdAsync"/> if stopped silos may still be running, because they refuse any other certificate.
+    /// </summary>
+    [Experimental("DAYBOOK900")]
+    public static async ValueTask KeepCertificateAsync(ICoordinator coordinator, Guid id, CancellationToken cancellationToken = default)
+    {
+        if (await ReadIdAsync(coordinator, cancellationToken).ConfigureAwait(false) is { } former)
+            await ReplicaSecret.RelabelAsync(coordinator, former, id, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
     /// After a storage rollback has lost the newest events, moves each subscription that had read them back to its last valid position.
     /// </summary>
     /// <remarks>It also drops the subscription's parked events that were lost in the rollback.</remarks>

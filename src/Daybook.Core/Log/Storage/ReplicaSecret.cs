@@ -36,6 +36,14 @@ internal sealed record ReplicaSecret(int Format, Guid Book, byte[]? Certificate)
         }
     }
 
+    /// <summary>Assigns the stored secret to the next id of a stopped book.</summary>
+    public static async Task RelabelAsync(ICoordinator coordinator, Guid former, Guid next, CancellationToken cancellationToken)
+    {
+        if (await coordinator.ReadAsync(BookKeys.ReplicaSecret, cancellationToken).ConfigureAwait(false) is { } record
+            && Parse(record.Value.Span) is var stored && stored.Book == former)
+            await TryWriteAsync(coordinator, stored with { Book = next }, record.Version, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>, <see cref="ErrorCode.NewerFormat"/>.</exception>
     public static ReplicaSecret Parse(ReadOnlySpan<byte> bytes)
     {
