@@ -113,6 +113,22 @@ public sealed class SinkRefoldTests(SharedPostgres postgres) : IDisposable
         Assert.Contains("'takings_raw'", refused.Message, StringComparison.Ordinal);
     }
 
+    /// <summary>The removal races with the projection's first claim, so this takes several tries.</summary>
+    [Fact, Soak]
+    public async Task Removal_right_after_the_first_start_waits_for_a_projection_to_create_its_tables()
+    {
+        for (var round = 0; round < 20; round++)
+        {
+            using var folder = new TemporaryFolder();
+            await using var services = Services(options => options.UseSqlite($"Data Source={folder["read-models.db"]};Pooling=false"));
+            await using var book = await MarketRun.AddDocuments(new DaybookBuilder().UseEmbedded(folder.Path))
+                .AddEntityProjection<TakingsEntities>().OpenAsync(services);
+            await book.SendAsync(new Sell("2", "ann", "ann@example.org", "fish", "a", 1), new CommandId(Guid.NewGuid()));
+
+            Assert.Null(await Record.ExceptionAsync(async () => await book.Admin.DeleteAggregatesAsync(s_second)));
+        }
+    }
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task Refill_keeps_views_and_does_not_delete_from_a_table_that_refers_to_its_rows()
     {

@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;
 
@@ -10,6 +11,10 @@ namespace Daybook.Core.Features;
 /// <param name="findings">Gets the result.</param>
 internal sealed class RefoldCheck(RemovalHost host, RefoldJob job, PartitionId partition, RemovalScope scope, IRemovalFindings findings)
 {
+    private const int ClaimPolls = 15;
+
+    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
+
     private readonly string[] _changes = RemovalImpact.ChangesOf(scope, host.Services.Models.Now);
     private readonly JournalGaps _gaps = new(host.Storage.Value!, job.Searched);
 
@@ -68,8 +73,24 @@ internal sealed class RefoldCheck(RemovalHost host, RefoldJob job, PartitionId p
 
         async ValueTask CheckTablesAsync()
         {
+            if (await refold.FindObstacleAsync(cancellationToken).ConfigureAwait(false) is null)
+                return;
+            await AwaitFirstClaimAsync(writer, build.Context, cancellationToken).ConfigureAwait(false);
             if (await refold.FindObstacleAsync(cancellationToken).ConfigureAwait(false) is { } why)
                 findings.Blocks(RefoldErrors.CannotRefold(id, refolded, why));
+        }
+    }
+
+    /// <summary>A new projection creates its tables with its first claim, which may come after the book has opened. One that cannot
+    /// start gets about ten seconds.</summary>
+    private static async ValueTask AwaitFirstClaimAsync(IRefoldWriter writer, ProjectionRunnerContext context, CancellationToken token)
+    {
+        var time = context.Scheduler.RunningClock(context.Time);
+        for (var poll = 1; poll <= ClaimPolls; poll++)
+        {
+            if ((await writer.ReadProgressAsync(token).ConfigureAwait(false)).Checkpoints.Count > 0)
+                return;
+            await context.Scheduler.DelayAsync(s_pauses.After(poll), time, token).ConfigureAwait(false);
         }
     }
 
