@@ -96,7 +96,7 @@ public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest
             }));
         await cluster.AddAsync();
         var totals = (await cluster.ConnectAsync()).Services.GetRequiredService<IReadModel<PurseTotal>>();
-        var read = totals.GetAsync("p1").AsTask();
+        var read = totals.AllowStale().GetAsync("p1").AsTask(); // the client cannot make a store of its own current
         Assert.False(read.IsCompleted);
         reached.SetResult();
         Assert.Null(await read);

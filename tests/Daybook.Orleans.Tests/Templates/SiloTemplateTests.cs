@@ -81,8 +81,8 @@ public sealed class SiloTemplateTests
             await ProcessTree.KillAsync([.. ReadmeShell.Below(silo.Id)]);
         string[] settings =
         [
-            "ASPNETCORE_URLS=http://localhost:5001", "ZooKeeper=127.0.0.1:12181", "Silo__AdvertisedIPAddress=127.0.0.1",
-            "Silo__SiloPort=21111", "ConnectionStrings__ReadModels=Host=127.0.0.1;Port=15432;Username=postgres",
+            "ASPNETCORE_URLS=http://localhost:5002;http://localhost:5003", "ZooKeeper=127.0.0.1:12181", "Silo__SiloPort=21111",
+            "Silo__AdvertisedIPAddress=127.0.0.1", "ConnectionStrings__ReadModels=Host=127.0.0.1;Port=15432;Username=postgres",
         ];
 
         var started = shell.Start($"dotnet run --no-build --project {Name} --no-launch-profile", [.. settings.Select(shell.WithFreePorts)]);
