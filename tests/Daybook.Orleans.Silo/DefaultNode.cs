@@ -2,6 +2,7 @@ using System.Net;
 using Daybook.BookKeeper;
 using Daybook.Hosting;
 using Daybook.Postgres;
+using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -13,6 +14,9 @@ namespace Daybook.Orleans.Silo;
 public static class DefaultNode
 {
     public const string Mode = "default";
+
+    /// <summary>These purses cover all partitions.</summary>
+    private static readonly string[] s_purses = [.. Enumerable.Range(0, 50).Select(purse => $"p{purse}")];
 
     /// <param name="kind"><c>silos</c> or <c>standbys</c> on BookKeeper; <c>spread</c> or forwarding <c>replicas</c> on PostgreSQL.</param>
     /// <param name="zooKeeper">Where the bookies are registered.</param>
@@ -57,12 +61,12 @@ public static class DefaultNode
     {
         "owned" => $"{services.GetRequiredService<IBookStatus>().Partitions.Count(partition => partition.IsOwned)}",
         "fill" => $"{Array.Find(await FillAsync(services.GetRequiredService<IDaybook>()), outcome => outcome is not Outcome.Accepted)}",
+        "query" => $"{(await services.GetRequiredService<IReadModel<PurseTotal>>().ChangesAsync(s_purses, total => total.Changes)).Min()}",
         _ => string.Concat((await services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Tags.Contains(order)))
             .Entries.Values.Where(entry => entry.Status == HealthStatus.Unhealthy)
             .Select(entry => $"{entry.Description} {string.Join(' ', entry.Data)}")),
     };
 
-    /// <summary>These purses cover all partitions.</summary>
     private static Task<Outcome[]> FillAsync(IDaybook book) =>
-        Task.WhenAll(Enumerable.Range(0, 50).Select(purse => book.SendAsync(new Fill($"p{purse}", 1), new(Guid.NewGuid())).AsTask()));
+        Task.WhenAll(s_purses.Select(purse => book.SendAsync(new Fill(purse, 1), new(Guid.NewGuid())).AsTask()));
 }

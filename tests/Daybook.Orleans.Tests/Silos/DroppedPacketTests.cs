@@ -11,6 +11,8 @@ namespace Daybook.Orleans.Tests.Silos;
 [Soak, Collection(nameof(WholeMachine))]
 public sealed class DroppedPacketTests(ITestOutputHelper output) : ClusterTest(output)
 {
+    private const int WarmingFills = 50;
+
     /// <summary>The last fault ends a silo: Orleans evicts it.</summary>
     [SkippableTheory(typeof(MissingToolException))]
     [InlineData("silos", "bookies input output,bookies input,PostgreSQL output,peers input output")]
@@ -60,6 +62,54 @@ public sealed class DroppedPacketTests(ITestOutputHelper output) : ClusterTest(o
         await UntilAsync($"all partitions are served without {fault}", () => ServeAloneAsync(near));
         await far.KillAsync();
         await JoinBrokenAsync(cluster, fault, near);
+    }
+
+    /// <summary>One node sends commands and another queries, both without retries.</summary>
+    [SkippableTheory(typeof(MissingToolException))]
+    [InlineData("silos", "cut off"), InlineData("silos", "killed"), InlineData("silos", "frozen"), InlineData("spread", "cut off")]
+    [InlineData("replicas", "cut off"), InlineData("replicas", "killed"), InlineData("replicas", "frozen")]
+    public async Task No_command_or_current_query_fails_while_a_node_is_replaced(string kind, string fault)
+    {
+        await using var network = await SeparateNetwork.CreateAsync();
+        await using var cluster = new FirewalledCluster(kind, network);
+        await cluster.StartServersAsync();
+        var far = cluster.Start(isFar: true);
+        await UntilAsync("the first node has started", async () => await OwnedAsync(far) == 8);
+        ServerProcess[] near = [cluster.Start(isFar: false), cluster.Start(isFar: false)];
+        await UntilAsync("the others have joined", async () => (await Task.WhenAll(near.Select(OwnedAsync))).All(
+            owned => owned >= (kind == "replicas" ? 0 : 2)) && await OrderAsync(near[1], "ready") == "");
+        using var over = new CancellationTokenSource();
+        var fills = 0;
+        var querying = QueryAsync();
+        while (fills < WarmingFills)
+            await FillAsync();
+
+        var filling = FillAsync();
+        await (fault switch { "killed" => far.KillAsync(), "frozen" => far.PauseAsync(), _ => cluster.DropAllAsync() });
+        var failed = Stopwatch.GetTimestamp();
+        await filling;
+        await FillAsync();
+
+        Output!.WriteLine($"{Stopwatch.GetElapsedTime(failed).TotalSeconds:F1} s until every partition had accepted a command");
+        await over.CancelAsync();
+        await querying;
+        Assert.Equal($"{fills}", await OrderAsync(near[1], "query"));
+
+        async Task FillAsync()
+        {
+            Assert.Equal("", await OrderAsync(near[0], "fill"));
+            Interlocked.Increment(ref fills);
+        }
+
+        async Task QueryAsync()
+        {
+            while (!over.IsCancellationRequested)
+            {
+                var accepted = Volatile.Read(ref fills);
+                var result = await OrderAsync(near[1], "query");
+                Assert.True(int.TryParse(result, out var shown) && shown >= accepted, $"A query after {accepted} fills returned: {result}");
+            }
+        }
     }
 
     /// <summary>Commands are sent without retries, until well after the new node has noticed that it cannot serve.</summary>

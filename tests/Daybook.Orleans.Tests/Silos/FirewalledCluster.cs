@@ -53,6 +53,9 @@ internal sealed class FirewalledCluster(string kind, SeparateNetwork network) : 
     public Task DropAsync(string fault) =>
         network.DropAsync(_targets.Where(each => each.Target == fault.Split(' ')[0]).Select(each => each.Port), fault.Split(' ')[1..]);
 
+    /// <summary>Cuts the far node off from all servers and nodes.</summary>
+    public Task DropAllAsync() => network.DropAsync(_targets.Select(each => each.Port), ["input", "output"]);
+
     public async ValueTask DisposeAsync()
     {
         foreach (var process in _processes.AsEnumerable().Reverse())
