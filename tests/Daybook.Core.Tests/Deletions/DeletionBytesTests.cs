@@ -39,14 +39,16 @@ public sealed class DeletionBytesTests
         await ClubBook.FailsAsync(ErrorCode.NewerFormat, records.RefreshAsync(known, default));
     }
 
-    [Fact]
-    public void Edited_record_keeps_its_id_time_and_versions_and_is_edited_once() => ClubBook.Run(club =>
+    [Theory]
+    [InlineData("0.6.0", "00")]
+    [InlineData("0.7.0", "10" + "0000000000CDAB89")]
+    public void Edited_record_keeps_its_id_time_and_versions_and_is_edited_once(string level, string fields) => ClubBook.Run(club =>
     {
-        var editor = new DeletedContent(["a/1"], club.Book.Client.Models, local: []).Editor;
+        var editor = new DeletedContent(["a/1"], club.Book.Client.Models, local: [], Version.Parse(level)).Editor;
         using var record = new RecordEncoder();
         using var edited = new RecordEncoder();
         using var again = new RecordEncoder();
-        var header = new CommandHeader(s_id, DateTime.UnixEpoch.Ticks, new CommandOptions { User = "ann" }, Fingerprint: 7);
+        var header = new CommandHeader(s_id, DateTime.UnixEpoch.Ticks, new CommandOptions { User = "ann" }, 0x89AB_CD00_0000_0007);
         EventsRecord.Write(record, header, resultVersion: 1, groups: 1);
         var group = EventGroup.Begin(record, "a/1", firstVersion: 1, count: 1, Location.None);
         var body = StoredEvent.Begin(record, "paid");
@@ -56,7 +58,7 @@ public sealed class DeletionBytesTests
 
         Assert.True(editor.TryEdit(new(RecordKind.Events, record.WrittenSpan), edited));
 
-        Assert.Equal("01" + "00009B01341200708000000000000001" + "0080B5F7F57F9F08" + "00" + "0101" + "03612F31" + "010100" + "1F000000"
+        Assert.Equal("01" + "00009B01341200708000000000000001" + "0080B5F7F57F9F08" + fields + "0101" + "03612F31" + "010100" + "1F000000"
             + "18" + Convert.ToHexString("daybook.event-deleted.v1"u8) + "02000000" + "7B7D", Convert.ToHexString(edited.WrittenSpan));
         Assert.False(editor.TryEdit(new(RecordKind.Events, edited.WrittenSpan[1..]), again));
         return Task.CompletedTask;

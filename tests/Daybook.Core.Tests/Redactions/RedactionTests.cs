@@ -39,6 +39,26 @@ public sealed class RedactionTests
             cards.Book.Streams.ReadAsync(Request.Stream).Select(e => (e.Version, e.Position)).ToListAsync();
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Command_of_another_type_is_refused_under_the_id_of_an_erased_one(bool isDeleted)
+    {
+        await using var cards = await new CardBook().OpenAsync();
+        var id = await cards.SpreadAsync();
+
+        if (isDeleted)
+            await cards.Book.Admin.DeleteAggregatesAsync([new StreamId("payer/ann"), new StreamId("merchant/inn")]);
+        else
+            await cards.Book.Admin.RedactAsync(Request);
+
+        for (var opening = 0; opening < 2; opening++, await cards.OpenAsync())
+        {
+            var error = await Assert.ThrowsAsync<DaybookException>(() => cards.Book.SendAsync(new ShowCard("bob"), id).AsTask());
+            Assert.Equal(ErrorCode.CommandIdReused, error.Code);
+            Assert.Contains("belongs to the command 'ChargeCard'", error.Message, StringComparison.Ordinal);
+            Assert.IsType<Outcome.Accepted>(await cards.Book.SendAsync(new ChargeCard("ann", "inn", Card, 13), id));
+        }
+    }
+
     [Fact]
     public async Task Redaction_is_recorded_once_for_each_copy_even_if_it_is_repeated()
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Servers.Leaks;
 
 namespace Daybook.Testing.Tests.Lives;
 
@@ -18,6 +19,9 @@ internal sealed class Clients(Life life)
 
     /// <summary>The id that a command is queued with. Only a seeded fault changes it.</summary>
     public Func<SentCommand, CommandId> QueuedId { get; set; } = sent => sent.Id;
+
+    /// <summary>The cards that were redacted below level 0.7.0, where any command under the id of their charge counts as a retry.</summary>
+    public HashSet<string> CardsWithoutType { get; } = [];
 
     private Deployment Deployment => life.Deployment;
 
@@ -43,6 +47,7 @@ internal sealed class Clients(Life life)
         var sent = life.Expected.Sent;
         List<SentCommand> retries = [.. Enumerable.Range(0, Math.Min(sent.Count, 8)).Select(_ => sent[random.Next(sent.Count)])];
         await SendAsync(retries);
+        retries.RemoveAll(retry => retry.Command is ScopedCommand { Command: ChargeCard charge } && CardsWithoutType.Contains(charge.Card));
         await SendAsync(retries.ConvertAll(retry => new SentCommand(
             new IdReuse((retry.Command as ScopedCommand)?.Scope ?? default, retry.Id), retry.Id, IdReuse.Refused)));
     }

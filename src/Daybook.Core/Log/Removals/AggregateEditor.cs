@@ -25,6 +25,9 @@ internal sealed class AggregateEditor(
     /// has recorded without events does not say whose it is, so theirs are all removed.</summary>
     public IReadOnlyCollection<string> LocalScopes { get; init; } = [];
 
+    /// <summary>The book's level.</summary>
+    public required Version Level { get; init; }
+
     /// <summary>Whether a stream, named in UTF-8, is one of the aggregates.</summary>
     public bool Has(ReadOnlySpan<byte> stream)
     {
@@ -90,7 +93,7 @@ internal sealed class AggregateEditor(
     }
 
     /// <summary>What the engine needs of a header: the id, the times, and what finds the command or counts its events.</summary>
-    private static CommandHeader Bare(RecordedCommand command)
+    private static CommandHeader Bare(RecordedCommand command, ulong fingerprint = 0)
     {
         var header = HeaderOf(command);
         var kept = header.Options.Headers?.Where(each => each.Key is TenantScope.Header or CustomHeaders.Chain or CustomHeaders.EventCount
@@ -100,7 +103,7 @@ internal sealed class AggregateEditor(
             Tenant = header.Options.Tenant, CausedAt = header.Options.CausedAt, OriginalTime = header.Options.OriginalTime,
             Headers = kept is { Count: > 0 } ? kept : null,
         };
-        return new CommandHeader(header.CommandId, header.TimeTicks, options, Fingerprint: 0);
+        return new CommandHeader(header.CommandId, header.TimeTicks, options, fingerprint);
     }
 
     private void EditSnapshot(SnapshotRecord snapshot, RecordEncoder edited)
@@ -145,7 +148,7 @@ internal sealed class AggregateEditor(
         if (emptied == 0 && !mayChange)
             return;
         if (emptied == record.Groups.Left)
-            Begin(record, Bare(record.Command), edited);
+            Begin(record, Bare(record.Command, CommandFingerprint.Erase(record.Command.Fingerprint, Level)), edited);
         else if (losesResult && record.Command.Result() is not null)
             Begin(record, HeaderOf(record.Command) with { Sources = null }, edited);
         else

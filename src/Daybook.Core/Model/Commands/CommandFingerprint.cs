@@ -1,3 +1,5 @@
+using Daybook.Coordination;
+
 namespace Daybook.Core.Model;
 
 /// <summary>
@@ -27,15 +29,24 @@ internal static class CommandFingerprint
     /// <summary>Replaces the content in a fingerprint with <see cref="CommandOptions.RequestHash"/>, or else adds
     /// <see cref="CommandOptions.Sender"/> to it, if there is one.</summary>
     public static ulong Under(CommandOptions options, ulong fingerprint) =>
-        options.RequestHash != 0 ? Join(fingerprint >> BodyBits << BodyBits, options.RequestHash)
-        : options.Sender != 0 ? With(fingerprint >> BodyBits << BodyBits, HashMix.Chain(fingerprint, options.Sender))
+        options.RequestHash != 0 ? Join(WithoutContent(fingerprint), options.RequestHash)
+        : options.Sender != 0 ? With(WithoutContent(fingerprint), HashMix.Chain(fingerprint, options.Sender))
         : fingerprint;
 
     /// <summary>The fingerprint of a command of this name that was created from a request.</summary>
     public static ulong OfRequest(string name, ulong requestHash) => Join(BitsOf(name), requestHash);
 
-    /// <summary>Whether both are known and differ.</summary>
-    public static bool Differ(ulong one, ulong other) => one != 0 && other != 0 && one != other;
+    /// <summary>Whether a command is known to differ from a recorded one.</summary>
+    public static bool Differ(ulong recorded, ulong sent) =>
+        recorded != 0 && sent != 0 && recorded != (HasContent(recorded) ? sent : WithoutContent(sent));
+
+    /// <summary>False if a removal has erased the hash of the content, or the command was recorded without one.</summary>
+    public static bool HasContent(ulong fingerprint) => fingerprint != WithoutContent(fingerprint);
+
+    /// <summary>What a removal leaves of a fingerprint, whose hash of the content could confirm a guess of the removed data.</summary>
+    /// <param name="fingerprint">The recorded fingerprint.</param>
+    /// <param name="level">The book's level. A process of 0.6.0 would refuse every retry if the name stayed.</param>
+    public static ulong Erase(ulong fingerprint, Version level) => level >= BookLevels.V07 ? WithoutContent(fingerprint) : 0;
 
     /// <summary>Whether a fingerprint is that of a command of this name.</summary>
     public static bool IsOf(string name, ulong fingerprint) => BitsOf(name) >> BodyBits == fingerprint >> BodyBits;
@@ -44,6 +55,8 @@ internal static class CommandFingerprint
     public static string NameOf(Type type) => type.IsGenericType
         ? $"{type.Name}[{string.Join(',', type.GenericTypeArguments.Select(NameOf))}]"
         : type.Name;
+
+    private static ulong WithoutContent(ulong fingerprint) => fingerprint >> BodyBits << BodyBits;
 
     private static ulong BitsOf(string name) => (HashMix.Text(name) | 1) << BodyBits;
 

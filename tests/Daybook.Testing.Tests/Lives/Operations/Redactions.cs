@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Daybook.Coordination;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Servers.Leaks;
@@ -60,6 +61,8 @@ internal sealed class Redactions(Life life)
         if (!await TryStartAsync(new RedactionRequest(stream, [version], [new("card", replacement)], "PCI") { ExcludeDoubtful = true }))
             return false;
         life.Expected.Redacted = life.Expected.Redacted.Add(chosen.Card, replacement ?? "[redacted]");
+        if (life.Expected.Level < BookLevels.V07)
+            life.Clients.CardsWithoutType.Add(chosen.Card);
         for (var left = random.Next(3); left > 0; left--)
             await InterruptAsync(random);
         await FinishAsync(random);

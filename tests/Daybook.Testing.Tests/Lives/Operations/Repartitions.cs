@@ -19,8 +19,9 @@ internal sealed class Repartitions(Life life)
         var site = Deployment.NewSite(random, layout);
         await life.DuringWorkAsync(random, async () =>
         {
-            if (random.Next(3) > 0 || !await TryOrCrashAsync(site, TimeSpan.FromMicroseconds(random.Next(1, 3_000))))
-                await RepartitionAsync(site, default);
+            var limit = random.Next(3) > 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromMicroseconds(random.Next(1, 3_000));
+            while (!await TryOrCrashAsync(site, limit))
+                limit = Timeout.InfiniteTimeSpan;
             await Deployment.StopAsync();
             await life.OpenAsNewBookAsync(site);
         });
@@ -41,7 +42,7 @@ internal sealed class Repartitions(Life life)
             await RepartitionAsync(site, interruption.Token);
             return true;
         }
-        catch (OperationCanceledException)
+        catch (Exception e) when (e is OperationCanceledException || IsOvertakenByRemoval(e))
         {
             life.Log.Note("  interrupted");
             await Deployment.CrashAsync();
@@ -49,6 +50,10 @@ internal sealed class Repartitions(Life life)
             return false;
         }
     }
+
+    /// <summary>A removal that completes just before the book stops makes the copy useless, and the operator must repeat it.</summary>
+    private static bool IsOvertakenByRemoval(Exception error) => error is DaybookException { Code: ErrorCode.Truncated }
+        && error.Message.StartsWith("A redaction or deletion was completed", StringComparison.Ordinal);
 
     /// <summary>A target that names no rule keeps that of the book.</summary>
     private Task RepartitionAsync(Site site, CancellationToken cancellationToken)

@@ -23,7 +23,7 @@ internal sealed class AggregateRemoval(RemovalOrder order, DeletionPlan plan, Re
 
     private RemovalHost Host => context.Host;
 
-    private DeletedContent Content => field ??= new(plan.Streams, Host.Services.Models, _own);
+    private DeletedContent Content => field ??= new(plan.Streams, Host.Services.Models, _own, Host.Running.Level.Value);
 
     private HashSet<string?> Tenants => field ??= [.. plan.Streams.Select(stream => TenantOf(new StreamId(stream)))];
 

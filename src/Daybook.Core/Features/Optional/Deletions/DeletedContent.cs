@@ -15,7 +15,8 @@ internal sealed class DeletedContent
     /// <param name="streams">The aggregates.</param>
     /// <param name="models">The book's model.</param>
     /// <param name="local">Those of them that are in the partition that is edited.</param>
-    public DeletedContent(IEnumerable<string> streams, CurrentModel models, IEnumerable<string> local)
+    /// <param name="level">The book's level.</param>
+    public DeletedContent(IEnumerable<string> streams, CurrentModel models, IEnumerable<string> local, Version level)
     {
         _streams = new(streams, StringComparer.Ordinal);
         _model = models.Now;
@@ -23,6 +24,7 @@ internal sealed class DeletedContent
         Editor = new AggregateEditor(_streams, models.Tombstones, _codec.Encode(new EventDeleted()), Replace)
         {
             LocalScopes = local.Select(stream => _codec.Reserved.ScopeOf(new StreamId(stream)).Tenant ?? "").ToHashSet(),
+            Level = level,
         };
     }
 

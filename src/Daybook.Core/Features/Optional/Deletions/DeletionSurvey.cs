@@ -40,7 +40,7 @@ internal sealed class DeletionSurvey(string[] streams, RemovalContext context)
     /// <summary>Further streams with copies are counted without their names.</summary>
     private const int MostHolders = 1000;
 
-    private readonly DeletedContent _content = new(streams, context.Host.Services.Models, local: []);
+    private readonly DeletedContent _content = new(streams, context.Host.Services.Models, local: [], context.Host.Running.Level.Value);
     private int _holders;
 
     public Dictionary<TraceKey, long> Found { get; } = [];

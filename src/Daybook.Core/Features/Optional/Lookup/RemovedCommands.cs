@@ -3,8 +3,8 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 
-/// <summary>Recognizes the records that <see cref="AggregateEditor"/> has emptied. They have no fingerprint, and a rejection among them has
-/// <see cref="Tombstones.Reason"/> in place of its own.</summary>
+/// <summary>Recognizes the records that <see cref="AggregateEditor"/> has emptied. They have no hash of their content, and a rejection
+/// among them has <see cref="Tombstones.Reason"/> in place of its own.</summary>
 internal static class RemovedCommands
 {
     private const string Conflict = "conflict";
@@ -15,6 +15,6 @@ internal static class RemovedCommands
     {
         Outcome.Rejected rejected => Has(command.Header.Fingerprint, rejected.Reason),
         Outcome.Conflict => Has(command.Header.Fingerprint, Conflict),
-        _ => command is { Header.Fingerprint: 0, Streams: [], LacksStreams: false },
+        _ => command is { Streams: [], LacksStreams: false } && !CommandFingerprint.HasContent(command.Header.Fingerprint),
     };
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
@@ -34,18 +35,22 @@ internal sealed class OutcomeRedaction(RedactionScope scope)
 
     /// <summary>The hashes of a redacted command could confirm a guess of the old value, and the address that it created may have that
     /// value in any encoding.</summary>
-    private static bool BlankHashes(RecordedCommand command, RecordEncoder edited, int start)
+    private bool BlankHashes(RecordedCommand command, RecordEncoder edited, int start)
     {
         var header = edited.Slice(start, edited.Length - start);
-        if (command.Fingerprint != 0)
-            header.Slice(RecordedCommand.FingerprintAt, sizeof(ulong)).Clear();
+        var hasContent = CommandFingerprint.HasContent(command.Fingerprint);
+        if (hasContent)
+        {
+            var erased = CommandFingerprint.Erase(command.Fingerprint, scope.Context.Host.Running.Level.Value);
+            BinaryPrimitives.WriteUInt64LittleEndian(header[RecordedCommand.FingerprintAt..], erased);
+        }
         var receipt = command.Header(CustomHeaders.Receipt);
         if (receipt.Length < RequestReceipt.HashLength || !command.Bytes.Overlaps(receipt, out var at))
-            return command.Fingerprint != 0;
+            return hasContent;
         var blanked = header.Slice(at, receipt.Length);
         blanked[..RequestReceipt.HashLength].Fill((byte)'0');
         blanked[RequestReceipt.HashLength..].Fill((byte)' ');
-        return command.Fingerprint != 0 || !blanked.SequenceEqual(receipt);
+        return hasContent || !blanked.SequenceEqual(receipt);
     }
 
     private bool WriteResult(in JournalRecord record, RecordedCommand command, RecordEncoder edited)
