@@ -36,11 +36,15 @@ internal sealed partial class ReplicaTrust(
 
     private readonly ILogger _log = SafeLogger.Of(log);
     private readonly JobSupervisor _jobs = jobs.NewScope(scheduler, time);
-    private readonly LastTime _read = new(time), _changed = new(time);
+    private readonly LastTime _read = new(time), _changed = new(time), _loaded = new(time);
     private CancellationTokenSource _ended = new();
     private volatile Terms _terms = new(null, default);
     private volatile Job? _job;
     private byte[] _secret = [];
+
+    /// <summary>For how long an inherited certificate stays in use. The stopped silos that need it cannot report that they are alive, so
+    /// Orleans soon lets others join without reaching them.</summary>
+    public TimeSpan Inheritance { get; set; } = TimeSpan.FromMinutes(10);
 
     /// <summary>Whether connections were closed recently. A busy replica may be slow to make new ones, and misses probes meanwhile.
     /// </summary>
@@ -124,8 +128,13 @@ internal sealed partial class ReplicaTrust(
         }
         var secret = await ReplicaSecret.EstablishAsync(coordinator, book.Book, cancellationToken).ConfigureAwait(false);
         if (_secret.AsSpan().SequenceEqual(secret.Certificate))
+        {
+            if (secret.IsInherited && !_loaded.IsWithin(Inheritance))
+                await ReplicaSecret.ReplaceInheritedAsync(coordinator, cancellationToken).ConfigureAwait(false);
             return;
+        }
         await ApplyAsync(secret.Load()).ConfigureAwait(false);
+        _loaded.Mark();
         _secret = secret.Certificate!;
         LogSecured(_terms.Certificate!.Thumbprint);
     }

@@ -20,7 +20,7 @@ internal sealed class LossAcceptance(StoreServer server, ServerCheck check, Serv
     private readonly PostgresOptions _options = server.Options with { SkipsServerChecks = true };
     private readonly Guid _id = facts.History;
 
-    /// <summary>False for a copy or a restore, whose certificate may be another book's, or one that was rotated since.</summary>
+    /// <summary>Whether stopped silos may still be running, which need the old certificate for a while. False for a known copy.</summary>
     internal bool KeepsCertificate { get; init; }
 
     internal async Task RunAsync(CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using System.Text;
 using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Orleans.Replicas;
+using Daybook.Orleans.Security;
 using Daybook.Orleans.Tests.Replicas;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -50,6 +51,29 @@ public sealed class SecuredReplicasTests(ITestOutputHelper output) : ClusterTest
         Assert.True(await Caller.IsGreetedAsync(hosts[0], tls: true, rotated));
         await clients.ProgressAsync();
         await clients.VerifyAsync(BookOf(hosts[0]));
+    }
+
+    [Fact]
+    public async Task Certificate_that_was_kept_for_a_new_id_is_replaced_after_a_while()
+    {
+        await using var replicas = new MemoryReplicas();
+        var replica = await replicas.AddOwnerAsync();
+        var trust = replica.Services.GetRequiredService<ReplicaTrust>();
+        using var old = await CertificateAsync(replicas);
+        var id = (await BookRollback.ReadIdAsync(replicas.Coordinator))!.Value;
+
+        await BookRollback.KeepCertificateAsync(replicas.Coordinator, id);
+
+        Assert.True(await Caller.IsGreetedAsync(replica, tls: true, old));
+        Assert.EndsWith(""","inherited":true}""", await RecordAsync(), StringComparison.Ordinal);
+        trust.Inheritance = TimeSpan.Zero;
+        await Wait.UntilAsync(async () => !await Caller.IsGreetedAsync(replica, tls: true, old), "the old certificate is refused");
+        Assert.DoesNotContain("inherited", await RecordAsync(), StringComparison.Ordinal);
+        using var replaced = await CertificateAsync(replicas);
+        Assert.True(await Caller.IsGreetedAsync(replica, tls: true, replaced));
+
+        async Task<string> RecordAsync() =>
+            Encoding.UTF8.GetString((await replicas.Coordinator.ReadAsync(BookKeys.ReplicaSecret))!.Value.Span);
     }
 
     [Fact, Soak]

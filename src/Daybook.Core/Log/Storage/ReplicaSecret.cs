@@ -17,6 +17,11 @@ internal sealed record ReplicaSecret(int Format, Guid Book, byte[]? Certificate)
 {
     private const int CurrentFormat = 1;
 
+    /// <summary>Whether it was made for an earlier id of the book. It may then be known outside this cluster, and must be replaced.
+    /// </summary>
+    [JsonPropertyName("inherited"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsInherited { get; init; }
+
     /// <summary>Reads the secret. Makes a new one if there is none, or if the book was copied from the one that it belongs to.</summary>
     /// <exception cref="DaybookException">The record is damaged or of a later format, or the coordinator has failed.</exception>
     public static async Task<ReplicaSecret> EstablishAsync(ICoordinator coordinator, Guid opened, CancellationToken cancellationToken)
@@ -37,12 +42,12 @@ internal sealed record ReplicaSecret(int Format, Guid Book, byte[]? Certificate)
     }
 
     /// <summary>Assigns the stored secret to the next id of a stopped book.</summary>
-    public static async Task RelabelAsync(ICoordinator coordinator, Guid former, Guid next, CancellationToken cancellationToken)
-    {
-        if (await coordinator.ReadAsync(BookKeys.ReplicaSecret, cancellationToken).ConfigureAwait(false) is { } record
-            && Parse(record.Value.Span) is var stored && stored.Book == former)
-            await TryWriteAsync(coordinator, stored with { Book = next }, record.Version, cancellationToken).ConfigureAwait(false);
-    }
+    public static Task RelabelAsync(ICoordinator coordinator, Guid former, Guid next, CancellationToken cancellationToken) => ChangeAsync(
+        coordinator, stored => stored.Book == former ? stored with { Book = next, IsInherited = true } : null, cancellationToken);
+
+    /// <summary>Replaces the stored secret with a new one, unless another process has done so.</summary>
+    public static Task ReplaceInheritedAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        ChangeAsync(coordinator, stored => stored.IsInherited ? New(stored.Book) : null, cancellationToken);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>, <see cref="ErrorCode.NewerFormat"/>.</exception>
     public static ReplicaSecret Parse(ReadOnlySpan<byte> bytes)
@@ -104,6 +109,13 @@ internal sealed record ReplicaSecret(int Format, Guid Book, byte[]? Certificate)
                 "this machine, not in the book. Under IIS, set 'Load User Profile' for the application pool. On macOS, let the process " +
                 "create a keychain in TMPDIR. On Linux, check the configuration of OpenSSL.", e);
         }
+    }
+
+    private static async Task ChangeAsync(ICoordinator coordinator, Func<ReplicaSecret, ReplicaSecret?> change, CancellationToken token)
+    {
+        if (await coordinator.ReadAsync(BookKeys.ReplicaSecret, token).ConfigureAwait(false) is { } record
+            && change(Parse(record.Value.Span)) is { } changed)
+            await TryWriteAsync(coordinator, changed, record.Version, token).ConfigureAwait(false);
     }
 
     private static async Task TryWriteAsync(ICoordinator coordinator, ReplicaSecret secret, long? version, CancellationToken token)
