@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Orleans.Replicas;
