@@ -21,6 +21,9 @@ internal sealed class MentionedEvents(Type? reader)
     private const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
+    /// <summary>Reading the code takes long, and tests open many books with the same readers.</summary>
+    private static readonly ConditionalWeakTable<MemberInfo, EventUses> s_found = [];
+
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
     private readonly HashSet<Type> _mentioned = [];
     private readonly HashSet<Type> _tested = [];
@@ -33,9 +36,15 @@ internal sealed class MentionedEvents(Type? reader)
     private bool _comparesTypes;
     private bool _testsForRawBody;
 
-    public static EventUses UsesOf(MethodInfo reader) => new MentionedEvents(reader.DeclaringType) { _isOneMethod = true }.Find([reader]);
+    public static EventUses UsesOf(MethodInfo reader) =>
+        Remember(reader, () => new MentionedEvents(reader.DeclaringType) { _isOneMethod = true }.Find([reader]));
 
-    public static EventUses UsesOf(Type reader)
+    public static EventUses UsesOf(Type reader) => Remember(reader, () => FindIn(reader));
+
+    /// <summary>Returns a copy, because an <see cref="EventUses"/> keeps the events of a book, and with them its plugins.</summary>
+    private static EventUses Remember(MemberInfo reader, Func<EventUses> find) => s_found.GetValue(reader, _ => find()) with { };
+
+    private static EventUses FindIn(Type reader)
     {
         var methods = new List<MethodBase>();
         for (var type = reader; type is not null && type != typeof(object); type = type.BaseType)
