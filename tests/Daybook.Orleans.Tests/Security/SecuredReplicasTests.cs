@@ -63,7 +63,7 @@ public sealed class SecuredReplicasTests(ITestOutputHelper output) : ClusterTest
         using var old = await CertificateAsync(replicas);
         var id = (await BookRollback.ReadIdAsync(replicas.Coordinator))!.Value;
 
-        await BookRollback.KeepCertificateAsync(replicas.Coordinator, id);
+        await ReplicaSecret.RelabelAsync(replicas.Coordinator, former: id, next: id, default);
 
         Assert.True(await Caller.IsGreetedAsync(replica, tls: true, old));
         Assert.EndsWith(""","inherited":true}""", await RecordAsync(), StringComparison.Ordinal);

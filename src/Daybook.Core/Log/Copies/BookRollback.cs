@@ -50,8 +50,8 @@ public static class BookRollback
 
     /// <summary>
     /// Keeps the certificate of a book's replicas and silos for its next id, which would otherwise get a new one. Call it before
-    /// <see cref="ChangeIdAsync"/> if stopped silos may still be running, because they refuse any other certificate. The first silo that has
-    /// run for ten minutes under the next id replaces it.
+    /// <see cref="ChangeIdAsync"/> if stopped silos may still be running, because they refuse any other certificate. The first silo
+    /// that has run for ten minutes under the next id replaces it.
     /// </summary>
     [Experimental("DAYBOOK900")]
     public static async ValueTask KeepCertificateAsync(ICoordinator coordinator, Guid id, CancellationToken cancellationToken = default)
