@@ -42,7 +42,7 @@ internal sealed class Repartitions(Life life)
             await RepartitionAsync(site, interruption.Token);
             return true;
         }
-        catch (Exception e) when (e is OperationCanceledException || IsOvertakenByRemoval(e))
+        catch (Exception e) when ((e is OperationCanceledException && limit != Timeout.InfiniteTimeSpan) || IsOvertakenByRemoval(e))
         {
             life.Log.Note("  interrupted");
             await Deployment.CrashAsync();
