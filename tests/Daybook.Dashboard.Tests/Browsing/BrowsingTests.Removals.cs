@@ -93,7 +93,7 @@ public sealed partial class BrowsingTests
         await page.Locator(".rejected a.mono").Last.ClickAsync();
         await Expect(page.Locator(".lead")).ToHaveTextAsync($"It was rejected. {Removed}");
         await VisitAsync(page, shop, $"#/commands/{ordered.CommandId}");
-        await Expect(page.Locator(".about dd")).ToContainTextAsync(["Removed with a deleted aggregate", "Deleted"]);
+        await Expect(page.Locator(".about dd")).ToContainTextAsync(["Order", "Deleted", "Removed with a deleted aggregate"]);
 
         await VisitAsync(page, shop, "#/streams/stock%2Fink");
         await Expect(page.Locator(".lead")).ToHaveTextAsync(DeletedByAda());
