@@ -27,6 +27,9 @@ internal sealed class Inspection(Life life)
     /// <inheritdoc cref="ExpectedBook.Redacted"/>
     public IReadOnlyDictionary<string, string> Redacted => life.Expected.Redacted;
 
+    /// <summary>Whether processes have been killed often enough in a row for a reaction to blame the event that it was at.</summary>
+    public bool HasHadCrashLoop => life.Effective.Contains(Operation.CrashLoop);
+
     /// <summary>Waits until the book has done what the model expects.</summary>
     /// <exception cref="DifferenceException">It does not.</exception>
     public static async Task RunAsync(Life life)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Daybook.Reactions;
 
 namespace Daybook.Testing.Tests.Lives;
 
@@ -42,9 +43,11 @@ internal sealed class Orders(Scope scope) : Feature
 
     public override async Task CompareAsync(Inspection inspection)
     {
-        var letters = (await inspection.Book.DeadLetters.ListAsync())
-            .Where(letter => letter.Reaction != "fraud")
-            .Where(letter => Scope.Of(letter.Stream) == scope).Select(letter => letter.Stream.Value).ToHashSet();
+        var own = (await inspection.Book.DeadLetters.ListAsync())
+            .Where(letter => letter.Reaction != "fraud" && Scope.Of(letter.Stream) == scope).ToList();
+        if (inspection.HasHadCrashLoop)
+            await ReplayBlamedAsync(inspection.Book, own);
+        var letters = own.Select(letter => letter.Stream.Value).ToHashSet();
         var effects = inspection.Outside.Effects;
         foreach (var (order, receipt) in _orders)
         {
@@ -55,6 +58,14 @@ internal sealed class Orders(Scope scope) : Feature
                 inspection.Expect("receipt", order.Order, receipt ?? found, found);
         }
         inspection.Expect("receipt", "dead letters without an order", "", string.Join(' ', letters));
+    }
+
+    /// <summary>A reaction cannot tell who has ended its process. An operator replays such letters, and the next comparison sees the
+    /// result.</summary>
+    private static async Task ReplayBlamedAsync(Book book, List<DeadLetter> letters)
+    {
+        foreach (var letter in letters.Where(letter => letter.Error.Contains("The process ended during", StringComparison.Ordinal)))
+            await book.DeadLetters.ReplayAsync(letter.Reaction, letter.Stream, letter.Version);
     }
 
     private async Task CompareAsync(Inspection inspection, Place place)

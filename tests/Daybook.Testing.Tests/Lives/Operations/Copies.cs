@@ -5,19 +5,31 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>The operations that copy a book. The life continues with the copy.</summary>
 internal sealed class Copies(Life life)
 {
+    private static readonly Operation[] s_removals = [Operation.Redact, Operation.DeleteTenant, Operation.DeleteAggregates];
+
     private Saved? _latest;
+    private string? _newestName;
 
     private Deployment Deployment => life.Deployment;
 
     public async Task BackUpAsync() => _latest = await SaveAsync();
 
-    /// <summary>Goes back to the latest backup.</summary>
+    /// <summary>Goes back to the latest backup. The one that a restore to a time has made since may have a removal to undo.</summary>
     public async Task RestoreAsync(Random random, bool asClone)
     {
         var saved = _latest ??= await SaveAsync();
         var site = Deployment.NewSite(random, saved.Layout);
-        await site.AsTarget()
-            .RestoreAsync(Deployment.Under, new() { Backup = saved.Name, SharesLedgers = asClone, SideEffectsOff = false });
+        var options = new RestoreOptions { Backup = saved.Name, SharesLedgers = asClone, SideEffectsOff = false };
+        try
+        {
+            await site.AsTarget().RestoreAsync(Deployment.Under, options);
+        }
+        catch (DaybookException e) when (saved.Name != _newestName && life.Effective.Overlaps(s_removals)
+            && e.Message.Contains(nameof(RestoreOptions.UndoRemovals), StringComparison.Ordinal))
+        {
+            life.Log.Note($"  refused: {e.Message}");
+            await site.AsTarget().RestoreAsync(Deployment.Under, options with { UndoRemovals = true });
+        }
         Deployment.Server!.Crash();
         (life.Expected, Deployment.Outside.Effects) = (saved.Expected.Copy(), saved.Effects);
         await life.OpenAsNewBookAsync(site);
@@ -63,6 +75,7 @@ internal sealed class Copies(Life life)
     private async Task<Saved> SaveAsync()
     {
         var backup = await Deployment.Book.BackUpAsync(Deployment.Under);
+        _newestName = backup.Name;
         return new Saved(backup.Name, Deployment.Site.Layout, life.Expected.Copy(), Deployment.Outside.Effects);
     }
 
