@@ -13,6 +13,9 @@ internal sealed class StateTrial(IStateApplication application, SimulatedCluster
     private static readonly (string Value, string Refusal)[] s_unsendable =
         [("[55357]", "half of a surrogate pair"), ("NaN", "positive and negative infinity")];
 
+    /// <summary>The words with which a truncation refuses a state that JSON does not restore, or cannot write.</summary>
+    private static readonly string[] s_unstorable = ["cannot be stored", "object cycle"];
+
     private readonly Dictionary<string, List<int>> _events = new() { ["a"] = [], ["b"] = [], ["c"] = [], ["d"] = [] };
 
     /// <returns>Why the class was refused by the compiler or at startup; null if it has equaled the plain fold at every step.</returns>
@@ -108,7 +111,7 @@ internal sealed class StateTrial(IStateApplication application, SimulatedCluster
         {
             await cluster.TryTruncateAsync();
         }
-        catch (DaybookException e) when (e.Message.Contains("cannot be stored", StringComparison.Ordinal))
+        catch (DaybookException e) when (Array.Exists(s_unstorable, words => e.Message.Contains(words, StringComparison.Ordinal)))
         {
             // A state without a snapshot keeps its events.
         }
