@@ -53,6 +53,9 @@ public sealed class LifeTests(ITestOutputHelper output)
         Operation.Expire, Operation.Restore,
     ];
 
+    private static readonly Operation[] s_accepting =
+        [Operation.Work, Operation.Work, Operation.Work, Operation.Truncate, Operation.LoseSink, Operation.AcceptGaps];
+
     private static readonly Operation[] s_queueing = [Operation.FinalizeUpgrade, Operation.Work, Operation.Crash, Operation.Takeover];
 
     [Fact]
@@ -61,11 +64,15 @@ public sealed class LifeTests(ITestOutputHelper output)
     [Fact]
     public void T14_T15_busy_lives_match_the_model()
     {
-        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 300), seed => Step.Busy(Step.OfShortLife(seed)));
+        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 300), StepsOf);
         output.WriteLine($"{campaign.Batched} commands were seen to share a batch.");
         Assert.True(campaign.Batched > 0 || s_seed is not null, "No batch has formed.");
         output.WriteLine($"{campaign.Audits} reads at one moment had the right total.");
         Assert.True(campaign.Audits > 0 || s_seed is not null, "No read at one moment was answered.");
+
+        // Fewer than one random life in a hundred accepts a gap.
+        static Step[] StepsOf(int seed) =>
+            Step.Busy([.. Step.OfScript(seed, seed % 50 == 49 ? s_accepting : []), .. Step.OfShortLife(seed)]);
     }
 
     /// <summary>Random lives seldom change the rule of a book that has dead letters, parked events and erased subjects.</summary>
