@@ -28,6 +28,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
         _jsonb = new JsonbDocuments(database, Json, typeof(TDocument));
         _form = new DocumentForm<TDocument>(Json, _jsonb.Kept);
         Shape = ProjectionShape.OfDocument(code.GetType(), typeof(TDocument));
+        ServesPrevious = ProjectionAttribute.ServesPrevious(code.GetType());
         Table = BuildKey.Qualified(database.Schema, build.Table);
         View = BuildKey.Qualified(database.Schema, build.LiveView);
         Events = build.IsShadow ? ShadowEvents.Upsert(database.Schema, build, "key", "select * from unnest($1, $2)") : null;
@@ -49,7 +50,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
 
     public string Shape { get; }
 
-    public bool ServesPrevious => ProjectionAttribute.ServesPrevious(_code.GetType());
+    public bool ServesPrevious { get; }
 
     public int? FormerVersion => (_code as IComputedProjection)?.FormerVersion;
 

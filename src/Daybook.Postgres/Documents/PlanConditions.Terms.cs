@@ -34,8 +34,7 @@ internal sealed partial class PlanConditions
         QueryTerm.Filters filters => new PlanConditions(command) { Owner = Of(filters.Owner) }.Any(filters.Choice),
         QueryTerm.SameJson same => $"{PropertySql.Json(same.Property)} = {Parameter(same.Json)}::jsonb",
         QueryTerm.Pattern pattern => $"({Of(pattern.Text)} ~ {Parameter(RegexOf(pattern))})",
-        QueryTerm.Words words =>
-            $"{WordsSql.Of(words.Texts)} @@ {Parameter(string.Join(" & ", words.Prefixes.Select(word => $"'{word}':*")))}::tsquery",
+        QueryTerm.Words words => Search(words),
         _ => throw new ArgumentOutOfRangeException(nameof(term)),
     };
 
@@ -65,6 +64,11 @@ internal sealed partial class PlanConditions
                 lateral (select x * ('1e' || places)::numeric as m) shifted) end
         from (select {number} as x offset 0) unrounded)
         """;
+
+    /// <summary>The subquery hides the words from the planner, so that it keeps one plan. Planning takes longer than most searches.
+    /// </summary>
+    private string Search(QueryTerm.Words words) =>
+        $"{WordsSql.Of(words.Texts)} @@ (select {Parameter(string.Join(" & ", words.Prefixes.Select(word => $"'{word}':*")))}::tsquery)";
 
     private string Json(QueryTerm.Value value) => PropertySql.Json(value.Property, Of(value.Owner));
 

@@ -24,19 +24,23 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
     /// keys, there is one row, which has no document.</summary>
     internal void Group(IReadOnlyList<QueryTerm> keys, IReadOnlyList<QueryTotal> totals, int limit)
     {
-        var columns = string.Concat(totals.Select(total => (total.Kind, total.Number is null ? "*" : ValueOf(total.Number)) switch
+        var columns = string.Concat(totals.Select((total, i) => (total.Kind, total.Number is null ? "*" : Invariant($"n{i}")) switch
         {
             (QueryTotalKind.Sum, var number) =>
                 $", coalesce(sum({number}), 0)::text, {(total.IsInteger ? "'0'" : $"coalesce(sum(abs({number})), 0)::text")}",
             var (kind, number) => $", {kind}({number})::text",
         }));
+        var values = keys.Select((key, i) => Invariant($", {ValueOf(key)} as k{i}"))
+            .Concat(totals.Select((total, i) => total.Number is null ? "" : Invariant($", {ValueOf(total.Number)} as n{i}")));
+        var rows = $"select key{string.Concat(values)} {Matches()}";
         if (keys.Count == 0)
         {
-            command.CommandText = $"select '', null, null{columns} {Matches()}";
+            command.CommandText = $"select '', null, null{columns} from ({rows}) as terms";
             return;
         }
-        var groups = $"select min(key) as first_key{columns} {Matches()} " +
-            Invariant($"group by {string.Join(", ", keys.Select(ValueOf))} order by 1 limit {limit}");
+        // Without "offset 0" the server expects a group for each row, and sorts the whole documents.
+        var groups = $"select min(key) as first_key{columns} from ({rows} offset 0) as terms " +
+            Invariant($"group by {string.Join(", ", keys.Select((_, i) => Invariant($"k{i}")))} order by 1 limit {limit}");
         command.CommandText = $"select key, document, totals.* from ({groups}) as totals join {view} on key = first_key order by key";
     }
 
@@ -70,12 +74,13 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
         var isSplit = split.Count is > 1 and <= MaxParts && uses.TrueForAll(use => use is { Sorts: true });
         // A range on a property does not help a tenant's page in key order, which the primary key serves.
         var usesTenantIndex = uses.TrueForAll(use => use is not null && (use.Equal > 0 || plan.Order.Count > 0));
-        var pages = isSplit
-            ? uses.SelectMany(use => Pages(use!.Plan, use, usesTenantIndex, after, offset + limit))
-            : Pages(plan, Best(plan), usesTenantIndex, after, offset + limit);
+        List<string> pages = isSplit
+            ? [.. uses.SelectMany(use => Pages(use!.Plan, use, usesTenantIndex, after, offset + limit))]
+            : [.. Pages(plan, Best(plan), usesTenantIndex, after, offset + limit)];
         var values = string.Concat(plan.Order.Select(sort => $", {PropertySql.Text(sort.Property)}"));
         var all = string.Join(isSplit ? " union " : " union all ", pages);
-        command.CommandText = Invariant($"select key, document{values} from ({all}) as page {By(plan.Order)} limit {limit}")
+        var merged = pages.Count == 1 ? "" : Invariant($" {By(plan.Order)} limit {limit}"); // the server would sort a lone page again
+        command.CommandText = $"select key, document{values} from ({all}) as page{merged}"
             + (offset > 0 ? Invariant($" offset {offset}") : "");
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;
@@ -27,7 +28,7 @@ internal sealed class PositionCheck(SchemaName schema, ProjectionId projection)
         command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = projection.Name });
         command.Parameters.Add(new NpgsqlParameter<int> { TypedValue = projection.Version });
         // The one row of the verdict is the outer side of a nested loop, so the rows keep their order.
-        command.CommandText = FormattableString.Invariant($"""
+        command.CommandText = string.Create(CultureInfo.InvariantCulture, $"""
             select found.*, verdict.holds from (
                 select coalesce(sum(least(c.next_offset, coalesce((${first})[c.partition + 1], 0))), 0) >= ${first + 1} as holds
                 from {schema}.checkpoints c

@@ -16,7 +16,6 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     /// <summary>The most documents that an enumeration reads before it returns the first.</summary>
     internal const int MostBuffered = 100;
 
-    private readonly string _get = $"select document from {target.View} where key = $1";
     private readonly ReadyIndexes _ready = new(target.View, target.Indexes);
     private readonly PositionCheck _check = new(database.Schema, target.Build.Projection);
     private IReadOnlyList<SqlCondition> _conditions = [];
@@ -36,6 +35,8 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
 
     private PreviousDocuments<TDocument> Previous => field ??= new(database, target, Stale);
 
+    private KeyReads<TDocument> Keys => field ??= new(database, this);
+
     private bool IsStale { get; init; }
 
     /// <summary>Also reads the catalog for this one, which needs no wait for the projection.</summary>
@@ -48,8 +49,8 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         ArgumentNullException.ThrowIfNull(key);
         if (StorableText.Problem(key) is not null)
             return null; // no document has such a key
-        return await ReadAsync(command => Fill(command, key), row => target.Parse(row.GetFieldValue<byte[]>(0), key), cancellationToken)
-            .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+        var needed = await PassAsync(reads: 0, cancellationToken).ConfigureAwait(false);
+        return await Keys.ReadAsync(key, needed, cancellationToken).ConfigureAwait(false) is { } stored ? target.Parse(stored, key) : null;
     }
 
     public async ValueTask<IReadOnlyDictionary<string, TDocument>> GetManyAsync(IReadOnlyCollection<string> keys,
@@ -58,7 +59,7 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         ArgumentNullException.ThrowIfNull(keys);
         string[] storable = [.. keys.Where(key => StorableText.Problem(key) is null)];
         var found = new Dictionary<string, TDocument>(StringComparer.Ordinal);
-        await foreach (var (key, document) in ReadAsync(command => Fill(command, storable), cancellationToken).ConfigureAwait(false))
+        await foreach (var (key, document) in ReadAsync(command => Keys.Fill(command, storable), cancellationToken).ConfigureAwait(false))
             found.Add(key, document);
         return found;
     }
@@ -146,13 +147,21 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     internal IAsyncEnumerable<KeyValuePair<string, TDocument>> ReadAsync(
         Action<NpgsqlCommand> fill, CancellationToken cancellationToken = default) => ReadAsync(fill, PairOf, cancellationToken);
 
-    internal async IAsyncEnumerable<TRow> ReadAsync<TRow>(
-        Action<NpgsqlCommand> fill, Func<NpgsqlDataReader, TRow> read, [EnumeratorCancellation] CancellationToken cancellationToken)
+    internal IAsyncEnumerable<TRow> ReadAsync<TRow>(
+        Action<NpgsqlCommand> fill, Func<NpgsqlDataReader, TRow> read, CancellationToken cancellationToken) =>
+        ReadAsync(fill, read, passed: null, cancellationToken);
+
+    /// <param name="fill">Writes the statement.</param>
+    /// <param name="read">Converts a row.</param>
+    /// <param name="passed">The checkpoints to require, if the caller has already passed the gate.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    internal async IAsyncEnumerable<TRow> ReadAsync<TRow>(Action<NpgsqlCommand> fill, Func<NpgsqlDataReader, TRow> read,
+        JournalOffset[]? passed, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var guard = new GuardedToken(cancellationToken);
         for (var reads = 0; ; reads++)
         {
-            var needed = await PassAsync(reads, cancellationToken).ConfigureAwait(false);
+            var needed = reads == 0 && passed is not null ? passed : await PassAsync(reads, cancellationToken).ConfigureAwait(false);
             await using var connection = await ConnectAsync(guard).ConfigureAwait(false);
             await using var command = connection.CreateCommand();
             fill(command);
@@ -252,18 +261,6 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     /// <summary>Skips the rows that the caller did not read, and ignores an error among them.</summary>
     private static async ValueTask CloseAsync(NpgsqlDataReader reader) =>
         await reader.DisposeAsync().AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    private void Fill(NpgsqlCommand command, string key)
-    {
-        command.CommandText = _get;
-        command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = key });
-    }
-
-    private void Fill(NpgsqlCommand command, string[] keys)
-    {
-        command.CommandText = $"select key, document from {target.View} where key = any($1)";
-        command.Parameters.Add(new NpgsqlParameter<string[]> { TypedValue = keys });
-    }
 
     private void Fill(NpgsqlCommand command, string prefix, string? from, bool descending, int limit)
     {

@@ -77,7 +77,7 @@ public sealed class ConnectionCountTests(SharedPostgres postgres) : IClassFixtur
         await WorkAsync(book);
         var foreign = site.Parts.Own(await Sql.ConnectAsync(site.Admin));
         await foreign.QueryAsync("begin; lock daybook.checkpoints, daybook.projection_spoken");
-        var queries = Task.WhenAll(Enumerable.Range(0, 30).Select(_ => book.ReadModel<Heard>().GetAsync("all").AsTask()));
+        var queries = Task.WhenAll(Enumerable.Range(0, 30).Select(_ => book.ReadModel<Heard>().GetManyAsync(["all"]).AsTask()));
         await SendAsync(book, "blocked");
         await Wait.UntilAsync(async () => await site.CountAsync("wait_event_type = 'Lock'") >= 10, "the pool was used up");
 

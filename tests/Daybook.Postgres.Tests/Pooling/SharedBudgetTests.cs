@@ -30,12 +30,12 @@ public sealed class SharedBudgetTests(SharedPostgres postgres)
         await using var foreign = await Sql.ConnectAsync(admin);
         await foreign.QueryAsync("begin; lock daybook.projection_heard, daybook_keys.subject_keys");
 
-        var reads = Task.WhenAll(Enumerable.Range(0, 50).Select(_ => book.ReadModel<Heard>().GetAsync("all").AsTask()));
+        var reads = Task.WhenAll(Enumerable.Range(0, 50).Select(_ => book.ReadModel<Heard>().GetManyAsync(["all"]).AsTask()));
         var finds = Task.WhenAll(Enumerable.Range(0, 50).Select(_ => keys.FindAsync(["ann"]).AsTask()));
         await Wait.UntilAsync(async () => await CountAsync("count(*) filter (where wait_event_type = 'Lock') >= 10"), "they were waiting");
         await foreign.QueryAsync("commit");
 
-        Assert.All(await reads, heard => Assert.Equal(1, heard?.Count));
+        Assert.All(await reads, heard => Assert.Equal(1, heard["all"].Count));
         Assert.All(await finds, Assert.Empty);
         await Wait.UntilAsync(() => CountAsync("count(*) <= 20"), "the connections that are closing have gone");
 

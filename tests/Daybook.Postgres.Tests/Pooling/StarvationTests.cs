@@ -33,7 +33,7 @@ public sealed class StarvationTests(SharedPostgres postgres)
         await Wait.UntilAsync(async () => (await book.ReadModel<Heard>().GetAsync("all"))?.Count == 2 * Talks, "it had caught up");
         var foreign = site.Parts.Own(await Sql.ConnectAsync(site.Admin));
         await foreign.QueryAsync("begin; lock daybook.projection_spoken");
-        var queries = Task.WhenAll(Enumerable.Range(0, 30).Select(_ => book.ReadModel<Heard>().GetAsync("all").AsTask()));
+        var queries = Task.WhenAll(Enumerable.Range(0, 30).Select(_ => book.ReadModel<Heard>().GetManyAsync(["all"]).AsTask()));
         await site.SessionAsync("wait_event_type = 'Lock'");
 
         await SpeakAsync(book, round: 2);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Daybook.Postgres.Queries;
 using Daybook.Postgres.Tests.Atomic;
 using Daybook.Postgres.Tests.Store;
+using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
@@ -15,6 +16,8 @@ namespace Daybook.Postgres.Tests.Queries;
 public sealed class CurrentQueryTests : IAsyncLifetime
 {
     private const string Writes = "query like '%.advance(%' or query like 'with advanced %'";
+    private const string LoseCommits = "delete from daybook.projection_jars_v1; update daybook.checkpoints set next_offset = 0; " +
+        "update daybook.positions set position = 'o'";
 
     private readonly OpenedParts _parts = new();
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("current-");
@@ -86,14 +89,43 @@ public sealed class CurrentQueryTests : IAsyncLifetime
     [SkippableFact(typeof(MissingToolException))]
     public async Task Query_that_finds_nothing_notices_a_commit_that_the_server_has_lost()
     {
-        var book = await OpenAsync(builder => builder.AddProjection<OrdinaryJarLevels, JarLevel>());
-        await book.PourAsync(1, 2, 5);
-        Assert.Equal(new JarLevel(5, 1), await book.ReadModel<JarLevel>().GetAsync("jar/j2"));
+        var book = await OpenWithJarsAsync();
 
-        await _server.QueryAsync(
-            "delete from daybook.projection_jars_v1; update daybook.checkpoints set next_offset = 0; update daybook.positions set position = 'o'");
+        await _server.QueryAsync(LoseCommits);
 
         Assert.Equal(new JarLevel(5, 1), await book.ReadModel<JarLevel>().GetAsync("jar/j2"));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Reads_by_key_that_wait_together_share_statements_and_nothing_else()
+    {
+        var jars = (await OpenWithJarsAsync()).ReadModel<JarLevel>();
+        await _server.QueryAsync("select pg_stat_statements_reset()");
+
+        var reads = await WhileLockedAsync(
+            """update daybook.projection_jars_v1 set document = '"damaged"' where key = 'jar/j1'""",
+            () =>
+            [
+                .. Enumerable.Range(0, 40).Select(_ => jars.GetAsync("jar/j2").AsTask()), jars.GetAsync("jar/none").AsTask(),
+                jars.GetAsync("jar/j1").AsTask(),
+            ]);
+
+        var found = await Task.WhenAll(reads[..40]);
+        Assert.All(found, jar => Assert.Equal(new JarLevel(5, 1), jar));
+        Assert.Equal(40, found.Distinct(ReferenceEqualityComparer.Instance).Count());
+        Assert.Null(await reads[40]);
+        Assert.Contains("jar/j1", (await Assert.ThrowsAsync<DaybookException>(() => reads[41])).Message, StringComparison.Ordinal);
+        Assert.InRange(await CallsAsync("query like '%projection_jars_v1_live%'"), 2, 20);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Reads_by_key_that_share_a_statement_notice_a_commit_that_the_server_has_lost()
+    {
+        var jars = (await OpenWithJarsAsync()).ReadModel<JarLevel>();
+
+        var reads = await WhileLockedAsync(LoseCommits, () => [.. Enumerable.Range(0, 20).Select(_ => jars.GetAsync("jar/j2").AsTask())]);
+
+        Assert.All(await Task.WhenAll(reads), jar => Assert.Equal(new JarLevel(5, 1), jar));
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -132,6 +164,28 @@ public sealed class CurrentQueryTests : IAsyncLifetime
                     && await CallsAsync("query like '%coalesce(c.next_offset%'") < Queries / 2;
             },
             "a round of queries wrote nothing, and took one statement each");
+    }
+
+    private async Task<Book> OpenWithJarsAsync()
+    {
+        var book = await OpenAsync(builder => builder.AddProjection<OrdinaryJarLevels, JarLevel>());
+        await book.PourAsync(1, 2, 5);
+        Assert.Equal(new JarLevel(5, 1), await book.ReadModel<JarLevel>().GetAsync("jar/j2"));
+        return book;
+    }
+
+    /// <summary>Starts reads while the table is locked, and commits a change once a shared statement waits.</summary>
+    private async Task<Task<JarLevel?>[]> WhileLockedAsync(string change, Func<Task<JarLevel?>[]> start)
+    {
+        await using var foreign = await Sql.ConnectAsync(_server.ConnectionString);
+        await foreign.QueryAsync("begin; lock daybook.projection_jars_v1");
+        var reads = start();
+        await Wait.UntilAsync(
+            async () => await _server.QueryAsync(
+                "select count(*) from pg_stat_activity where wait_event_type = 'Lock' and query like '%key = any%'") != "0",
+            "a shared statement was waiting");
+        await foreign.QueryAsync($"{change}; commit");
+        return reads;
     }
 
     private async Task<long> CallsAsync(string condition) => long.Parse(
