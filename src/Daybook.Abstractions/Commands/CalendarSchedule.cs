@@ -33,8 +33,7 @@ public enum MissedRuns
 public sealed class CalendarSchedule
 {
     private readonly string _cron;
-    private readonly CronExpression _expression;
-    private readonly TimeZoneInfo _zone;
+    private readonly ZonedCron _times;
     private readonly MissedRuns _missed;
 
     /// <summary>Creates a schedule, and checks it.</summary>
@@ -54,8 +53,8 @@ public sealed class CalendarSchedule
         ArgumentNullException.ThrowIfNull(cron);
         ArgumentNullException.ThrowIfNull(timeZone);
         _cron = cron;
-        _expression = Parse(cron);
-        _zone = timeZone == "UTC" ? TimeZoneInfo.Utc : ZoneOf(timeZone, findZone);
+        var fields = cron.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        _times = new(Parse(cron, hasSeconds: fields.Length > 5), fields, timeZone == "UTC" ? TimeZoneInfo.Utc : ZoneOf(timeZone, findZone));
         _missed = Enum.IsDefined(missed) ? missed : throw Invalid($"{missed} is not a rule for missed runs. Choose RunOnce or RunAll.");
         _ = After(DateTimeOffset.UnixEpoch);
     }
@@ -74,16 +73,15 @@ public sealed class CalendarSchedule
         : After(_missed == MissedRuns.RunOnce && context.Time > due ? context.Time : due);
 
     /// <summary>The expression and the zone.</summary>
-    public override string ToString() => $"{_cron} in {_zone.Id}";
+    public override string ToString() => $"{_cron} in {_times.Zone.Id}";
 
-    private DateTimeOffset After(DateTimeOffset time) => _expression.GetNextOccurrence(time, _zone) ?? throw Invalid(
+    private DateTimeOffset After(DateTimeOffset time) => _times.After(time) ?? throw Invalid(
         $"The cron expression '{_cron}' matches no future day. Check its day of month, month and day of week, which must all match.");
 
-    private static CronExpression Parse(string cron)
+    private static CronExpression Parse(string cron, bool hasSeconds)
     {
         try
         {
-            var hasSeconds = cron.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length > 5;
             return CronExpression.Parse(cron, hasSeconds ? CronFormat.IncludeSeconds : CronFormat.Standard);
         }
         catch (Exception e) when (e is FormatException or ArgumentException or MissingSeedException)
@@ -101,8 +99,8 @@ public sealed class CalendarSchedule
         throw Invalid(Find("Europe/London") is null
             ? $"The time zone '{name}' cannot be loaded, because this process has no time zone data. On Linux, install the package " +
                 "tzdata, or use a .NET image whose tag ends in -extra. On Windows, turn InvariantGlobalization off. 'UTC' needs no data."
-            : $"The time zone '{name}' is unknown. Use an IANA name such as 'Europe/Berlin' with its exact case, or 'UTC'. If the zone " +
-                "is new, update the machine's time zone data.");
+            : $"The time zone '{name}' is unknown. Use an IANA name of the form 'Europe/Berlin' with its exact case, or 'UTC'. If the " +
+                "zone is new, update the machine's time zone data.");
 
         TimeZoneInfo? Find(string id)
         {

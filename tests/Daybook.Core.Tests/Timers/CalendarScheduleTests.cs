@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cronos;
 using Daybook.Memory;
 
 namespace Daybook.Core.Tests.Timers;
@@ -23,6 +24,40 @@ public sealed class CalendarScheduleTests
 
             Assert.Equal(expected, string.Join(", ", runs.Select(run => run.ToString("MM-dd HH:mm zzz", CultureInfo.InvariantCulture))));
         }
+    }
+
+    /// <summary>The clocks of both agree, but Ireland's data has a negative daylight saving in winter.</summary>
+    [Theory]
+    [InlineData("30 1 * * *"), InlineData("0,30 1 * * *"), InlineData("*/15 * * * *"), InlineData("0 1-2 * * *"), InlineData("@hourly")]
+    public void Runs_in_Dublin_are_those_that_Cronos_finds_in_London(string cron)
+    {
+        var expression = CronExpression.Parse(cron);
+        var london = TimeZoneInfo.FindSystemTimeZoneById("Europe/London");
+        var starts = from night in new[] { Time("2027-03-27T22:00+00:00"), Time("2027-10-30T22:00+00:00") }
+                     from step in Enumerable.Range(0, 60)
+                     select night.AddMinutes(5 * step);
+
+        foreach (var start in starts)
+            Assert.Equal(expression.GetNextOccurrence(start, london), RunsOf(cron, "Europe/Dublin", start).First());
+    }
+
+    [Fact]
+    public void Hourly_runs_are_never_early_late_or_repeated_when_any_zone_changes_its_offset()
+    {
+        var days = Enumerable.Range(0, 2 * 365).Select(day => Time("2027-01-01T00:00+00:00").AddDays(day)).ToList();
+        var changes = (from zone in TimeZoneInfo.GetSystemTimeZones()
+                       where zone.HasIanaId && zone.Id.Contains('/', StringComparison.Ordinal)
+                       from day in days
+                       where zone.GetUtcOffset(day) != zone.GetUtcOffset(day.AddDays(1))
+                       select (Zone: zone, Day: day)).ToList();
+
+        Assert.All(changes, change =>
+        {
+            var runs = RunsOf("0 * * * *", change.Zone.Id, change.Day.AddHours(-2)).Take(28).ToList();
+            Assert.All(runs, run => Assert.Equal(change.Zone.GetUtcOffset(run), run.Offset));
+            Assert.All(runs.Zip(runs.Skip(1)), pair => Assert.InRange((pair.Second - pair.First).TotalMinutes, 15, 90));
+        });
+        Assert.True(changes.Count > 100 || OperatingSystem.IsWindows(), "The machine has too few time zones.");
     }
 
     [Theory]
@@ -115,6 +150,13 @@ public sealed class CalendarScheduleTests
         var error = Assert.Throws<DaybookException>(create);
         Assert.Equal(ErrorCode.InvalidArgument, error.Code);
         Assert.Contains(cause, error.Message, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<DateTimeOffset> RunsOf(string cron, string zone, DateTimeOffset start)
+    {
+        var schedule = new CalendarSchedule(cron, zone, MissedRuns.RunAll);
+        for (var run = schedule.First(At(start)); ; run = schedule.Next(run, At(run)))
+            yield return run;
     }
 
     private static DateTimeOffset Time(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
