@@ -37,7 +37,7 @@ public static partial class DaybookEndpoints
     /// <inheritdoc cref="MapWatch{TDocument}(RouteGroupBuilder, string)" path="/remarks"/>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The route.</param>
-    /// <param name="query">Reads from the read model that it is given; changes of anything else do not repeat it. An
+    /// <param name="query">Reads from the read model that it is given, and perhaps others. Only their changes repeat it. An
     /// <see cref="HttpProblemException"/> fails the request, or ends the stream.</param>
     /// <returns>The endpoint, for conventions such as <c>RequireAuthorization</c>.</returns>
     /// <example>

@@ -54,6 +54,30 @@ public sealed class LiveResultTests
         Assert.Equal(before + 1, reads);
     }
 
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Watch_of_a_join_follows_the_related_read_model_until_it_ends(bool isOfTenant)
+    {
+        var builder = Builder().AddProjection<Mirrors, Mirror>();
+        await using var book = await (isOfTenant ? builder.SeparateTenants() : builder).OpenAsync();
+        var north = isOfTenant ? book.ForTenant("north") : null;
+        var mirrors = north?.ReadModel<Mirror>() ?? book.ReadModel<Mirror>();
+        var pots = north?.ReadModel<PotSum>() ?? book.ReadModel<PotSum>();
+        await FillAsync("a", 1);
+
+        await using (var joined = Open(mirrors.WatchAsync(async (all, token) =>
+            (await all.Query().Join(pots, _ => "pot/b", (_, pot) => pot).PageAsync(1, null, token)).Items.Single().Value)))
+        {
+            Assert.Null(await NextAsync(joined));
+            await FillAsync("b", 5);
+            Assert.Equal(new PotSum(5), await NextAsync(joined));
+            await FillAsync("b", 2);
+            Assert.Equal(new PotSum(7), await NextAsync(joined));
+        }
+        Assert.DoesNotContain(book.Jobs.Status(), job => job.Name.StartsWith("live-", StringComparison.Ordinal));
+
+        async Task FillAsync(string pot, int amount) => await ((IDaybook?)north ?? book).SendAsync(new FillPot(pot, amount), Books.NewId());
+    }
+
     [Fact]
     public async Task Watch_keeps_the_tenant_of_its_call_and_is_not_repeated_for_another()
     {
@@ -188,6 +212,17 @@ public sealed class LiveResultTests
     {
         var builder = new DaybookBuilder().UseMemory().AddHandlers(typeof(PotHandlers));
         return isByPartition ? builder.AddProjection<PotSumsByPartition, PotSum>() : builder.AddProjection<PotSums, PotSum>();
+    }
+
+    public sealed record Mirror(string Pot);
+
+    /// <summary>Only the events of one pot concern it.</summary>
+    [Projection("mirrors")]
+    public sealed class Mirrors : IDocumentProjection<Mirror>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Recorded.Stream.Value == "pot/a" ? ["pot/a"] : [];
+
+        public Mirror? Apply(string key, Mirror? document, ProjectedEvent projected) => new(key);
     }
 
     /// <summary>It ignores the notices of removals, so only a refold changes its documents.</summary>

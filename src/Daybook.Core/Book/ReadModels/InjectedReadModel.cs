@@ -18,7 +18,14 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
     private bool IsStale { get; init; }
 
     /// <summary>In a scope it is this object, so that a singleton that keeps it does not keep its first caller's tenant.</summary>
-    public IReadModel<TDocument> OfSink => scope().IsNone ? Chosen(source().Of<TDocument>()).OfSink : this;
+    public IReadModel<TDocument> OfSink
+    {
+        get
+        {
+            NoteRead();
+            return scope().IsNone ? Chosen(source().Of<TDocument>()).OfSink : this;
+        }
+    }
 
     public CursorKey Cursors => source().Plan.Site.Cursors;
 
@@ -34,6 +41,9 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
 
     /// <summary>The read model in the scope of the call. It waits for the first attempt to open the store.</summary>
     public ValueTask<IReadModel<TDocument>> OpenedAsync(CancellationToken cancellationToken) => OpenedAsync(scope(), cancellationToken);
+
+    /// <summary>Adds the read model to the <see cref="ReadTrail"/> of the call, if there is one.</summary>
+    public void NoteRead() => ReadTrail.Current?.Add(new(source(), typeof(TDocument), scope()));
 
     /// <summary>The same read model for later calls, which keep the scope of this one.</summary>
     public InjectedReadModel<TDocument> InCurrentScope()
@@ -65,9 +75,12 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
             yield return document;
     }
 
-    private async ValueTask<IReadModel<TDocument>> OpenedAsync(TenantScope tenant, CancellationToken cancellationToken) =>
-        TenantReadModel<TDocument>.Of(
-            Chosen(await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false)), tenant, acceptsStoredKeys);
+    private async ValueTask<IReadModel<TDocument>> OpenedAsync(TenantScope tenant, CancellationToken cancellationToken)
+    {
+        var model = await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false);
+        ReadTrail.Current?.Add(new(source(), typeof(TDocument), tenant));
+        return TenantReadModel<TDocument>.Of(Chosen(model), tenant, acceptsStoredKeys);
+    }
 
     private IReadModel<TDocument> Chosen(IReadModel<TDocument> model) => IsStale ? model.AllowStale() : model;
 }

@@ -10,7 +10,7 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
     : IQueryableReadModel<TDocument>
     where TDocument : class
 {
-    public IReadModel<TDocument> OfSink => ambient.DataScope.IsNone ? all.OfSink : this;
+    public IReadModel<TDocument> OfSink => ambient.DataScope.IsNone ? All.OfSink : this;
 
     public JsonSerializerOptions Json => Queried.Json;
 
@@ -24,7 +24,16 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
     public IReadModel<TDocument>? Injected { get; init; }
 
     /// <summary>The read model in the caller's scope.</summary>
-    public IReadModel<TDocument> Current => TenantReadModel<TDocument>.Of(all, ambient.DataScope, acceptsStoredKeys: true);
+    public IReadModel<TDocument> Current => TenantReadModel<TDocument>.Of(All, ambient.DataScope, acceptsStoredKeys: true);
+
+    private IReadModel<TDocument> All
+    {
+        get
+        {
+            (Injected as InjectedReadModel<TDocument>)?.NoteRead();
+            return all;
+        }
+    }
 
     private IQueryableReadModel<TDocument> Queried => Current as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(Current);
 

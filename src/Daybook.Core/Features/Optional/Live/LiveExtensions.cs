@@ -35,13 +35,14 @@ public static class LiveExtensions
         return WatchAsync(Pinned(model), key, (documents, token) => documents.GetAsync(key, token), cancellationToken);
     }
 
-    /// <summary>Returns the result of a query now, and again when a document of the read model has changed it.</summary>
+    /// <summary>Returns the result of a query now, and again when a document has changed it.</summary>
     /// <remarks>
     /// It behaves like the watch of one document. A result that equals the last one is left out. Documents and pages are compared by their
     /// content, and other results with <see cref="object.Equals(object)"/>.
     /// </remarks>
     /// <param name="model">A read model as the book or its container supplies it.</param>
-    /// <param name="query">Reads from the read model that it is given. Changes of anything else do not repeat it.</param>
+    /// <param name="query">Reads from the read model that it is given, and perhaps from others, as a join does. Only changes of read
+    /// models repeat it.</param>
     /// <param name="cancellationToken">Stops watching.</param>
     /// <inheritdoc cref="WatchAsync{TDocument}(IReadModel{TDocument}, string, CancellationToken)" path="/exception"/>
     /// <example>
@@ -80,9 +81,16 @@ public static class LiveExtensions
             var opened = await model.OpenedAsync(token).ConfigureAwait(false);
             var json = (opened as IQueryableReadModel<TDocument>)?.Json ?? DocumentJson.Default;
             using var watcher = Watchers.Of(model.Models).Add(typeof(TDocument), Topic.OfWatch(model.Scope, key));
+            var trail = new ReadTrail();
+            trail.Add(new(model.Models, typeof(TDocument), model.Scope));
             for (object? last = watcher; ;)
             {
-                var result = await watcher.NextAsync(ending => query(model, ending), token).ConfigureAwait(false);
+                var result = await watcher.NextAsync(ending => trail.RunAsync(() => query(model, ending)), token).ConfigureAwait(false);
+                if (trail.After(1 + watcher.Followed) is [_, ..] others)
+                {
+                    others.ForEach(watcher.Follow); // they may have changed since the read, so it is repeated
+                    continue;
+                }
                 var content = ContentOf<TDocument>(result, json);
                 if (!Equals(content, last))
                     yield return result;
