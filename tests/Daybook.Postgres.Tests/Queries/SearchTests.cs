@@ -1,6 +1,9 @@
+using System.Linq.Expressions;
+using System.Text.Json;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
+using Daybook.Projections.Queries;
 using Daybook.Servers.Debian;
 
 #pragma warning disable DAYBOOK900 // a test looks at the plan that the sink gets
@@ -28,6 +31,20 @@ public sealed class SearchTests(SharedPostgres postgres) : ParcelSinks(postgres)
         foreach (var (text, ids) in searches)
             Assert.Equal((text, ids), (text, await IdsAsync(model.Query().Search(text, o => o.Note, o => o.Title))));
         Assert.Equal("2", await IdsAsync(model.Query().Search("blue", o => o.Title)));
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(All))]
+    public async Task Search_knows_the_punctuation_and_the_forms_of_letters_in_other_scripts(string sink)
+    {
+        (string Stored, string Searched)[] pairs =
+        [
+            ("أحمد،محمد", "محمد"), ("ジョン・スミス", "スミス"), ("राम।सीता", "सीता"), ("בית־ספר", "ספר"), ("฿100", "100"),
+            ("ＡＢＣ７", "abc7"), ("5 \u00B5m", "\u03BCm"),
+        ];
+        var query = (await FillAsync(sink, Titled([.. pairs.Select(pair => (pair.Stored, (string?)null))]))).Query();
+
+        foreach (var (id, (_, searched)) in pairs.Index())
+            Assert.Equal((searched, $"{id}"), (searched, await IdsAsync(query.Search(searched, o => o.Note, o => o.Title))));
     }
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(All))]
@@ -82,6 +99,21 @@ public sealed class SearchTests(SharedPostgres postgres) : ParcelSinks(postgres)
         }
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Index_of_as_many_texts_as_are_allowed_fits_into_the_catalog()
+    {
+        await FillAsync("PostgreSQL", Titled(("a", null)));
+        var texts = Enumerable.Range(0, 10)
+            .Select(i => new QueryProperty([$"DeliveryAddress{i}", $"NameOfTheStreet{i}"], QueryValueKind.Text));
+
+        await Sql.ExecuteAsync(Database, $"create index wide on daybook.projection_parcels_v1 using gin (({WordsSql.Of(texts)}))");
+
+        Assert.Equal("True", await Sql.QueryAsync(Database, "select indisvalid from pg_index where indexrelid = 'daybook.wide'::regclass"));
+        Assert.Contains("at most 10 properties",
+            Assert.Throws<DaybookException>(() => QueryIndex.Of(new TooManyTexts(), JsonSerializerOptions.Default)).Message,
+            StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Search_that_is_too_long_or_has_no_properties_is_refused()
     {
@@ -97,4 +129,15 @@ public sealed class SearchTests(SharedPostgres postgres) : ParcelSinks(postgres)
 
     private List<Parcel> Titled(params (string Title, string? Note)[] texts) =>
         [.. texts.Select((text, id) => _generator.Parcel(id) with { Title = text.Title, Note = text.Note })];
+
+    [Projection("texts")]
+    private sealed class TooManyTexts : IDocumentProjection<Parcel>, IIndexedProjection<Parcel>
+    {
+        public void DeclareIndexes(DocumentIndexes<Parcel> indexes) =>
+            indexes.ByWords([.. Enumerable.Repeat<Expression<Func<Parcel, string?>>>(o => o.Title, 11)]);
+
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [];
+
+        public Parcel? Apply(string key, Parcel? document, ProjectedEvent projected) => document;
+    }
 }

@@ -54,11 +54,17 @@ public sealed class DocumentIndexes<TDocument>
     }
 
     /// <summary>Declares an index for <c>Search</c> with exactly these properties, in any order.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property is not a stored text.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property is not a stored text, or there are more
+    /// than 10.</exception>
     public void ByWords(params Expression<Func<TDocument, string?>>[] properties)
     {
         ArgumentNullException.ThrowIfNull(properties);
         ArgumentOutOfRangeException.ThrowIfZero(properties.Length);
+        if (properties.Length > TextWords.MaxIndexed)
+        {
+            throw DocumentIndex<TDocument>.Invalid(properties[0], $"An index of words has at most {TextWords.MaxIndexed} properties. " +
+                "Join the texts in one property, and search that.", null);
+        }
         AddTerms(properties[0], () => new TermIndex(null, QuerySearch.StoredOf(QuerySearch.MembersOf(properties, _json))
             ?? throw new ArgumentException("The stored JSON does not always hold one of the texts. Store it in a plain property.")));
     }
@@ -103,7 +109,7 @@ public sealed class DocumentIndexes<TDocument>
             throw new ArgumentException("The stored JSON does not always hold it. Store it in a plain property.");
         return (member?.Form ?? element) is { IsSingleValue: true, HasOneJson: true } form
             ? new(stored.Property, [new QueryProperty(member?.Path ?? [], form.IndexKind)])
-            : throw new ArgumentException("Only texts, numbers, enums, ids and dates can. Name such a property of the elements.");
+            : throw new ArgumentException("Only texts, numbers, enums, ids and DateOnly can. Name such a property of the elements.");
     }
 
     private DocumentIndex<TDocument> Add(DocumentIndex<TDocument> index)
