@@ -60,7 +60,7 @@ internal sealed partial class PlanConditions
     private static string Rounded(string number) => $"""
         (select case when x = 0 or (scale(x) <= 10 and abs(x) < 1e18) then x when abs(x) < {BeyondDecimal} then (
             select (round(m) - case when abs(m - trunc(m)) = 0.5 then mod(round(m), 2) else 0 end) * ('1e-' || places)::numeric
-            from (select least(28, length(div({BeyondDecimal}, abs(x))::text) - 1) as places) p,
+            from (select least(28, scale(x), length(div({BeyondDecimal}, abs(x))::text) - 1) as places) p,
                 lateral (select x * ('1e' || places)::numeric as m) shifted) end
         from (select {number} as x offset 0) unrounded)
         """;

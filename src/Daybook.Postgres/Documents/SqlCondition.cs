@@ -34,6 +34,7 @@ internal sealed record SqlCondition(string Format, IReadOnlyList<QueryArgument> 
         return Sql(first);
     }
 
+    /// <summary>The line break ends a comment.</summary>
     private string Sql(int first) =>
-        $"({string.Format(CultureInfo.InvariantCulture, Format, [.. Arguments.Select((each, i) => $"${first + i}{each.Cast}")])})";
+        $"({string.Format(CultureInfo.InvariantCulture, Format, [.. Arguments.Select((each, i) => $"${first + i}{each.Cast}")])}\n)";
 }

@@ -33,7 +33,8 @@ internal abstract class TableColumn(PropertyInfo property, string type)
     /// the message names the column.</exception>
     internal object? ValueOf(object row) => Read(row) is { } value
         ? Stored(value)
-        : _isNullable && !IsKey ? null : throw Unstorable("is null");
+        : _isNullable && !IsKey ? null
+        : throw Unstorable("is null. Every change needs a whole row, also with Only, because a missing row is inserted");
 
     /// <summary>The sum with a known value.</summary>
     /// <exception cref="OverflowException">It is beyond the range of the type.</exception>
@@ -122,7 +123,7 @@ internal abstract class TableColumn(PropertyInfo property, string type)
             { IsEnum: true } when Type.GetTypeCode(type) < TypeCode.UInt32 =>
                 new EnumColumn<int>(property, "integer", NpgsqlDbType.Integer),
             { IsEnum: true } when Type.GetTypeCode(type) < TypeCode.UInt64 => new EnumColumn<long>(property, "bigint", NpgsqlDbType.Bigint),
-            _ => throw Refused(property, $"is of type {property.PropertyType.Name}, which no column can hold; " +
+            _ => throw Refused(property, $"is of type {type.Name}, which no column can hold; " +
                 "use string, int, long, decimal, double, bool, Guid, DateOnly, DateTimeOffset, or an enum that is not based on ulong"),
         };
     }

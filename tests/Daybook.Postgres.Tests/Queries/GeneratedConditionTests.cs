@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Linq.Expressions;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Tests.Support;
@@ -86,7 +87,8 @@ public sealed class GeneratedConditionTests(SharedPostgres postgres) : ParcelSin
         [
             o => o.Note!.Contains('a'), o => o.Note!.Length >= 0, o => o.Tags.Contains("a"), o => o.Lines.Any(), o => o.Tags.Length != 0,
             o => !o.Lines.All(line => line.Quantity > 0), o => o.Stock["a"] >= 0, o => o.Stock.ContainsKey("a"), o => o.Labels["x"] != null,
-            o => o.Serial / o.Count >= 0, o => o.Price * 2 > 0,
+            o => o.Serial / o.Count >= 0, o => o.Price * 2 > 0, o => o.Title[1000] == 'a', o => o.Title.Substring(1000) == "",
+            o => DateTime.MaxValue.AddDays(o.Count + 1).Year > 0, o => int.Parse(o.Title + "x", CultureInfo.InvariantCulture) > 0,
         ];
 
         foreach (var condition in falsehoods)
@@ -110,6 +112,9 @@ public sealed class GeneratedConditionTests(SharedPostgres postgres) : ParcelSin
         await RefusedAsync<ArgumentException>("compares references", () => Count(o => o.Tags == o.Zones.ToArray()));
         await RefusedAsync<ArgumentException>("'g.First()' is not supported. A group offers",
             () => query.GroupBy(o => o.Care).SelectAsync(g => g.First()).AsTask());
+        await RefusedAsync<ArgumentException>("anonymous object", () => query.DistinctAsync(o => new Version(o.Id, o.Count)).AsTask());
+        await RefusedAsync<ArgumentException>("ThenBy", () => query.OrderBy(o => new { o.Id, o.Count }).PageAsync(1).AsTask());
+        await RefusedAsync<InvalidOperationException>("Cast it to Int32?", () => query.DistinctAsync(o => o.Stock["none"]).AsTask());
         await RefusedAsync<ArgumentException>("sort the result", () => query.OrderBy(o => o.Id).DistinctAsync(o => o.Care).AsTask());
         await RefusedAsync<InvalidOperationException>("Int32?", () => query.Where(o => o.Id < 0).MinAsync(o => o.Count).AsTask());
         await RefusedAsync<DaybookException>("is null", () => Count(o => o.Title.Contains(nothing!)));
@@ -119,6 +124,19 @@ public sealed class GeneratedConditionTests(SharedPostgres postgres) : ParcelSin
         var cursor = (await query.Where(o => !o.Tags.Contains("x")).PageAsync(1)).Next;
         await RefusedAsync<DaybookException>("other conditions",
             () => query.Where(o => !o.Tags.Contains("y")).PageAsync(1, cursor).AsTask());
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(All))]
+    public async Task Group_counts_by_a_condition_and_a_computed_decimal_keeps_its_places(string sink)
+    {
+        var parcels = Parcels(30).Select(parcel => parcel with { Price = 19.99m }).ToList();
+        var query = (await FillAsync(sink, [.. parcels])).Query();
+
+        var counts = await query.GroupBy(o => o.Care).SelectAsync(g => new { g.Key, Late = g.Count(o => o.Id > 10) });
+        var most = await query.MaxAsync(o => o.Price * 0.123456789m);
+
+        Assert.Equal(parcels.GroupBy(o => o.Care).Select(g => new { g.Key, Late = g.Count(o => o.Id > 10) }), counts);
+        Assert.Equal("2.46790121211", most.ToString(CultureInfo.InvariantCulture));
     }
 
     [SkippableTheory(typeof(MissingToolException)), InlineData("memory"), InlineData("PostgreSQL"), Soak]

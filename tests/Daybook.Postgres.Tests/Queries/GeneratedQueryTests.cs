@@ -100,7 +100,7 @@ public sealed class GeneratedQueryTests(SharedPostgres postgres) : IAsyncLifetim
     [SkippableFact(typeof(MissingToolException))]
     public async Task SQL_on_a_previous_version_sees_the_defaults_of_new_members()
     {
-        var bills = (await FillAsync(Previous, 10)).Model.InPostgres().Where($"key >= {"00004"}");
+        var bills = (await FillAsync(Previous, 10)).Model.InPostgres().Where($"key >= {"00004"} -- a comment ends with its condition");
 
         Assert.Equal(6, await bills.Where(o => o.IsArchived, Comparison.Equal, false).CountAsync());
         Assert.Equal([9, 8], await bills.OrderBy(o => o.Twice, descending: true).Take(2).Select(row => row.Value.Id).ToListAsync());

@@ -18,7 +18,7 @@ public sealed class DocumentGroups<TKey, TDocument>
     }
 
     /// <summary>Runs the query, and returns a result for each group, in the order of the groups' first document keys.</summary>
-    /// <param name="result">May use the group's <c>Key</c>, <c>Count()</c>, <c>LongCount()</c>, <c>Sum</c>, <c>Average</c>, <c>Min</c> and
+    /// <param name="result">May use the group's <c>Key</c>, <c>Count</c>, <c>LongCount</c>, <c>Sum</c>, <c>Average</c>, <c>Min</c> and
     /// <c>Max</c>, as in <c>g => new { g.Key, Total = g.Sum(o => o.Price) }</c>.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there are more than 10,000 groups. Otherwise as for

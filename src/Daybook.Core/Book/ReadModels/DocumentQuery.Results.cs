@@ -106,7 +106,8 @@ public sealed partial class DocumentQuery<TDocument>
     {
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
         if (key is not null && !_order.IsEmpty)
-            throw new QueryLambda(key, model.Json).Unsupported("groups do not keep the order of OrderBy. Remove it, and sort the result");
+            throw new QueryLambda(key, model.Json).Unsupported(
+                "groups and distinct values do not keep the order of OrderBy. Remove it, and sort the result");
         var grouping = new QueryGrouping(key, model.Json);
         var result = select(grouping);
         var groups = await grouping.RunAsync(Unsorted.Prepare(model), cancellationToken).ConfigureAwait(false);

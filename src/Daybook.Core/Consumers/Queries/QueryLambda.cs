@@ -49,6 +49,8 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
 
     public TranslatedSort ToSort(bool isDescending)
     {
+        if (lambda.Body is NewExpression)
+            throw Unsupported("a sort key is one property. Add the others with ThenBy");
         var member = ToMember();
         var form = member.Form;
         if (!form.HasOrder && !form.Type.IsEnum)

@@ -26,6 +26,8 @@ internal sealed class QueryGrouping
         if (key is null)
             return;
         var query = new QueryLambda(key, json);
+        if (key.Body is MemberInitExpression or NewExpression { Members: null })
+            throw query.Unsupported("a key cannot call a constructor. Group by an anonymous object, as in o => new { o.City, o.At.Year }");
         _key = key.Body;
         _parts = key.Body is NewExpression { Members: not null } anonymous ? [.. anonymous.Arguments] : [key.Body];
         _keys = Array.ConvertAll(_parts, part => query.Operands.Of(part) is var operand && operand.Term is null && query.IsProperty(part)
@@ -60,13 +62,15 @@ internal sealed class QueryGrouping
         {
             _ when call.Method.DeclaringType != typeof(Enumerable) => throw Unsupported(call),
             ("Count" or "LongCount", [_]) => this.Add(nameof(Enumerable.Count), null, call.Type),
+            ("Count" or "LongCount", [_, LambdaExpression test]) when !Contains(test, node => node == group) => AddCount(test, call.Type),
             ("Sum" or "Average" or "Min" or "Max", [_, LambdaExpression value]) when !Contains(value, node => node == group) =>
                 this.Add(call.Method.Name, value, call.Type),
             _ => throw Unsupported(call),
         };
 
         ArgumentException Unsupported(Expression node) => new QueryLambda(result, _json).Unsupported(
-            $"'{node}' is not supported. A group offers Key, Count(), and Sum, Average, Min and Max of a value of its documents");
+            $"'{node}' is not supported. A group offers Key, Count with or without a condition, and Sum, Average, Min and Max of a " +
+            "value of its documents, as in g.Sum(o => o.IsPaid ? o.Total : 0)");
     }
 
     /// <summary>The key and the totals of each group. Without a key, there is one group even if no document matches.</summary>
@@ -83,9 +87,19 @@ internal sealed class QueryGrouping
             : Compile(valueAt => Replace(_key, node => Array.IndexOf(_parts, node) is >= 0 and var at ? valueAt(at, node.Type) : null));
         return groups.ConvertAll(object?[] (group) =>
         [
-            keyOf([.. group.Key.Select((value, at) => GroupTotal.Required(value, _parts[at].Type))]),
+            keyOf([.. group.Key.Select((value, at) => value ?? Missing(_parts[at]))]),
             .. _totals.Select((total, at) => total.Result(group.Totals[at])),
         ]);
+    }
+
+    private static object? Missing(Expression part) => CanBeNull(part.Type) ? null : throw new InvalidOperationException(
+        $"A document has no value for the key '{part}'. Cast it to {part.Type.Name}? to get a group for null, or add a condition.");
+
+    private int AddCount(LambdaExpression test, Type result)
+    {
+        var oneOrZero = Expression.Condition(test.Body, Expression.Constant(1), Expression.Constant(0));
+        _totals.Add(new(nameof(Enumerable.Sum), new QueryLambda(test, _json).Operands.Of(oneOrZero), typeof(int), result));
+        return _totals.Count;
     }
 
     private object?[] KeyOf(object document) => Array.ConvertAll(_keys, key => key.Read(document));

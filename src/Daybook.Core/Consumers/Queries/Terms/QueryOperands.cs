@@ -6,7 +6,7 @@ using static Daybook.Projections.Queries.QueryExpressions;
 namespace Daybook.Projections.Queries;
 
 /// <summary>Translates computed values. The process runs each operator or method itself, and gives null where C# would throw for a
-/// missing value, an overflow or a division by zero.</summary>
+/// document's value, such as a missing one, a zero divisor or a text that is too short.</summary>
 internal sealed class QueryOperands(QueryLambda query)
 {
     private static readonly Type[] s_values =
@@ -38,7 +38,8 @@ internal sealed class QueryOperands(QueryLambda query)
         MemberExpression { Expression: { } owner } => Applied(node, owner),
         MethodCallExpression call when IsKnown(call) => Applied(node, PartsOf(call)),
         _ => throw query.Unsupported($"'{node}' is not supported. Use properties, operators, the methods of texts, numbers and times, " +
-            "or Contains, Any, All and Count on a list. For anything else, store the result in a property, and query that"),
+            "or Contains, Any, All and Count directly on a list, as in o.Lines.Any(line => line.Count > 1). For anything else, add a " +
+            "property to the document, which may be computed, and query that"),
     };
 
     /// <summary>The condition that a bool is true, or that it is not.</summary>
@@ -81,11 +82,15 @@ internal sealed class QueryOperands(QueryLambda query)
         var isNeeded = parts.Select((part, at) => !CanBeNull(part.Type) || (at == 0 && needsFirst)).ToArray();
         return values =>
         {
+            if (values.Where((value, at) => value is null && isNeeded[at]).Any())
+                return null;
+            var compiled = run.Value;
             try
             {
-                return values.Where((value, at) => value is null && isNeeded[at]).Any() ? null : run.Value(values);
+                return compiled(values);
             }
-            catch (Exception error) when (error is ArithmeticException or ArgumentNullException or InvalidCastException)
+            catch (Exception error) when (error is ArithmeticException or ArgumentException or InvalidCastException
+                or IndexOutOfRangeException or FormatException)
             {
                 return null;
             }
