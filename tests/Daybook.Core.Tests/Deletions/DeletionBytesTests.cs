@@ -41,7 +41,7 @@ public sealed class DeletionBytesTests
 
     [Theory]
     [InlineData("0.6.0", "00")]
-    [InlineData("0.7.0", "10" + "0000000000CDAB89")]
+    [InlineData("0.7.0", "10" + "FFFFFFFFFFCDAB89")]
     public void Edited_record_keeps_its_id_time_and_versions_and_is_edited_once(string level, string fields) => ClubBook.Run(club =>
     {
         var editor = new DeletedContent(["a/1"], club.Book.Client.Models, local: [], Version.Parse(level)).Editor;

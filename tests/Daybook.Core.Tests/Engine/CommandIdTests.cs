@@ -4,6 +4,7 @@ using System.Numerics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Memory;
@@ -81,6 +82,18 @@ public sealed class CommandIdTests
     {
         Assert.Equal(Stored.Simple, FingerprintOf(new Change("alice", 30)));
         Assert.Equal(Stored.Rich, FingerprintOf(Rich()));
+    }
+
+    [Fact]
+    public void Command_with_only_default_values_is_not_taken_for_an_erased_one()
+    {
+        var empty = FingerprintOf(new Holding<int>(0));
+        var other = FingerprintOf(new Holding<int>(5));
+
+        Assert.True(CommandFingerprint.Differ(recorded: empty, sent: other));
+        Assert.False(CommandFingerprint.Differ(recorded: empty, sent: empty));
+        Assert.False(CommandFingerprint.Differ(recorded: CommandFingerprint.Erase(empty, BookLevels.V07), sent: other));
+        Assert.False(CommandFingerprint.Differ(recorded: CommandFingerprint.Erase(other, BookLevels.V07), sent: empty));
     }
 
     [Fact]

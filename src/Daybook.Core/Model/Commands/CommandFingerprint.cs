@@ -9,6 +9,7 @@ namespace Daybook.Core.Model;
 internal static class CommandFingerprint
 {
     private const int BodyBits = 40;
+    private const ulong Body = (1UL << BodyBits) - 1;
     private static readonly ulong s_append = BitsOf(Append);
 
     /// <summary>The name of appends of ready-made events.</summary>
@@ -38,15 +39,15 @@ internal static class CommandFingerprint
 
     /// <summary>Whether a command is known to differ from a recorded one.</summary>
     public static bool Differ(ulong recorded, ulong sent) =>
-        recorded != 0 && sent != 0 && recorded != (HasContent(recorded) ? sent : WithoutContent(sent));
+        recorded != 0 && sent != 0 && recorded != (HasContent(recorded) ? sent : Erased(sent));
 
     /// <summary>False if a removal has erased the hash of the content, or the command was recorded without one.</summary>
-    public static bool HasContent(ulong fingerprint) => fingerprint != WithoutContent(fingerprint);
+    public static bool HasContent(ulong fingerprint) => fingerprint != Erased(fingerprint);
 
     /// <summary>What a removal leaves of a fingerprint, whose hash of the content could confirm a guess of the removed data.</summary>
     /// <param name="fingerprint">The recorded fingerprint.</param>
     /// <param name="level">The book's level. A process of 0.6.0 would refuse every retry if the name stayed.</param>
-    public static ulong Erase(ulong fingerprint, Version level) => level >= BookLevels.V07 ? WithoutContent(fingerprint) : 0;
+    public static ulong Erase(ulong fingerprint, Version level) => level >= BookLevels.V07 ? Erased(fingerprint) : 0;
 
     /// <summary>Whether a fingerprint is that of a command of this name.</summary>
     public static bool IsOf(string name, ulong fingerprint) => BitsOf(name) >> BodyBits == fingerprint >> BodyBits;
@@ -58,11 +59,14 @@ internal static class CommandFingerprint
 
     private static ulong WithoutContent(ulong fingerprint) => fingerprint >> BodyBits << BodyBits;
 
+    /// <summary>Sets all bits of the content, because a command whose members all have their defaults hashes to 0.</summary>
+    private static ulong Erased(ulong fingerprint) => fingerprint == 0 ? 0 : fingerprint | Body;
+
     private static ulong BitsOf(string name) => (HashMix.Text(name) | 1) << BodyBits;
 
     private static ulong With(ulong name, ulong body) => Join(name, HashMix.Mix(body));
 
-    private static ulong Join(ulong name, ulong mixed) => name | (mixed & ((1UL << BodyBits) - 1));
+    private static ulong Join(ulong name, ulong mixed) => name | (mixed & Body);
 
     /// <summary>Fingerprints commands of one type. Made once for a binding, so that nothing about the type is looked up again for
     /// each.</summary>
