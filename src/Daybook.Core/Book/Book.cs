@@ -181,10 +181,15 @@ public sealed class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsy
     /// <exception cref="DaybookException">No projection of that document was added (<see cref="ErrorCode.UnknownType"/>), or the store of
     /// the read models is not open yet (<see cref="ErrorCode.Unavailable"/>).</exception>
     public IReadModel<TDocument> ReadModel<TDocument>()
-        where TDocument : class => new AmbientReadModel<TDocument>(ReadModels.Of<TDocument>(), Ambient, ReadModels.Plan.Site.Cursors)
+        where TDocument : class
+    {
+        var injected = new InjectedReadModel<TDocument>(() => ReadModels, () => Ambient.DataScope, acceptsStoredKeys: true);
+        return new AmbientReadModel<TDocument>(ReadModels.Of<TDocument>(), Ambient, ReadModels.Plan.Site.Cursors)
         {
-            Injected = new InjectedReadModel<TDocument>(() => ReadModels, () => Ambient.DataScope, acceptsStoredKeys: true),
+            Injected = injected,
+            NoteRead = injected.NoteRead,
         };
+    }
 
     /// <summary>The documents of all projections.</summary>
     internal ReadModels ReadModels => _engine.Projections.Models;

@@ -23,6 +23,9 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
     /// <summary>The same read model as a container would supply it.</summary>
     public IReadModel<TDocument>? Injected { get; init; }
 
+    /// <summary>Called for each read, so that a watch learns what its query depends on.</summary>
+    public Action? NoteRead { get; init; }
+
     /// <summary>The read model in the caller's scope.</summary>
     public IReadModel<TDocument> Current => TenantReadModel<TDocument>.Of(All, ambient.DataScope, acceptsStoredKeys: true);
 
@@ -30,7 +33,7 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
     {
         get
         {
-            (Injected as InjectedReadModel<TDocument>)?.NoteRead();
+            NoteRead?.Invoke();
             return all;
         }
     }
@@ -38,7 +41,7 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
     private IQueryableReadModel<TDocument> Queried => Current as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(Current);
 
     public IReadModel<TDocument> AllowStale() =>
-        new AmbientReadModel<TDocument>(all.AllowStale(), ambient, cursors) { Injected = Injected?.AllowStale() };
+        new AmbientReadModel<TDocument>(all.AllowStale(), ambient, cursors) { Injected = Injected?.AllowStale(), NoteRead = NoteRead };
 
     public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         Current.GetAsync(key, cancellationToken);
