@@ -42,8 +42,10 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
     /// <summary>The read model in the scope of the call. It waits for the first attempt to open the store.</summary>
     public ValueTask<IReadModel<TDocument>> OpenedAsync(CancellationToken cancellationToken) => OpenedAsync(scope(), cancellationToken);
 
+    public ReadSource SourceIn(TenantScope tenant) => new(source(), typeof(TDocument), tenant);
+
     /// <summary>Adds the read model to the <see cref="ReadTrail"/> of the call, if there is one.</summary>
-    public void NoteRead() => ReadTrail.Current?.Add(new(source(), typeof(TDocument), scope()));
+    public void NoteRead() => ReadTrail.Current?.Add(SourceIn(scope()));
 
     /// <summary>The same read model for later calls, which keep the scope of this one.</summary>
     public InjectedReadModel<TDocument> InCurrentScope()
@@ -78,7 +80,7 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
     private async ValueTask<IReadModel<TDocument>> OpenedAsync(TenantScope tenant, CancellationToken cancellationToken)
     {
         var model = await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false);
-        ReadTrail.Current?.Add(new(source(), typeof(TDocument), tenant));
+        ReadTrail.Current?.Add(SourceIn(tenant));
         return TenantReadModel<TDocument>.Of(Chosen(model), tenant, acceptsStoredKeys);
     }
 

@@ -6,12 +6,14 @@ namespace Daybook;
 internal readonly record struct ReadSource(ReadModels Models, Type Document, TenantScope Scope);
 
 /// <summary>Records which read models a function reads, so that a watch can follow all of them. Thread-safe.</summary>
-internal sealed class ReadTrail
+/// <param name="watched">The source that the watch follows from its start.</param>
+internal sealed class ReadTrail(ReadSource watched)
 {
     private static readonly AsyncLocal<ReadTrail?> s_current = new();
 
     private readonly Lock _lock = new();
-    private readonly List<ReadSource> _sources = [];
+    private readonly HashSet<ReadSource> _known = [watched];
+    private readonly List<ReadSource> _new = [];
 
     /// <summary>The trail of the calling code; null outside of <see cref="RunAsync"/>.</summary>
     public static ReadTrail? Current => s_current.Value;
@@ -26,15 +28,19 @@ internal sealed class ReadTrail
     {
         lock (_lock)
         {
-            if (!_sources.Contains(source))
-                _sources.Add(source);
+            if (_known.Add(source))
+                _new.Add(source);
         }
     }
 
-    /// <summary>The sources in the order of their first reads, without the first few.</summary>
-    public List<ReadSource> After(int known)
+    /// <summary>The sources that were first read since the last call.</summary>
+    public ReadSource[] TakeNew()
     {
         lock (_lock)
-            return _sources[known..];
+        {
+            ReadSource[] taken = [.. _new];
+            _new.Clear();
+            return taken;
+        }
     }
 }

@@ -81,14 +81,13 @@ public static class LiveExtensions
             var opened = await model.OpenedAsync(token).ConfigureAwait(false);
             var json = (opened as IQueryableReadModel<TDocument>)?.Json ?? DocumentJson.Default;
             using var watcher = Watchers.Of(model.Models).Add(typeof(TDocument), Topic.OfWatch(model.Scope, key));
-            var trail = new ReadTrail();
-            trail.Add(new(model.Models, typeof(TDocument), model.Scope));
+            var trail = new ReadTrail(model.SourceIn(model.Scope));
             for (object? last = watcher; ;)
             {
                 var result = await watcher.NextAsync(ending => trail.RunAsync(() => query(model, ending)), token).ConfigureAwait(false);
-                if (trail.After(1 + watcher.Followed) is [_, ..] others)
+                if (trail.TakeNew() is [_, ..] others)
                 {
-                    others.ForEach(watcher.Follow); // they may have changed since the read, so it is repeated
+                    Array.ForEach(others, watcher.Follow); // they may have changed since the read, so it is repeated
                     continue;
                 }
                 var content = ContentOf<TDocument>(result, json);

@@ -58,9 +58,6 @@ internal sealed class Watcher(ReadModels models, AsyncLock reading, Topic[] topi
     /// <summary>The watcher that it wakes; null if it reads itself.</summary>
     public Watcher? Reader { get; init; }
 
-    /// <summary>How many other sources it follows.</summary>
-    public int Followed => _followers.Count;
-
     public void Wake()
     {
         Reader?.Wake();
