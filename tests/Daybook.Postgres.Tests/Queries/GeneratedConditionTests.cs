@@ -89,6 +89,7 @@ public sealed class GeneratedConditionTests(SharedPostgres postgres) : ParcelSin
             o => !o.Lines.All(line => line.Quantity > 0), o => o.Stock["a"] >= 0, o => o.Stock.ContainsKey("a"), o => o.Labels["x"] != null,
             o => o.Serial / o.Count >= 0, o => o.Price * 2 > 0, o => o.Title[1000] == 'a', o => o.Title.Substring(1000) == "",
             o => DateTime.MaxValue.AddDays(o.Count + 1).Year > 0, o => int.Parse(o.Title + "x", CultureInfo.InvariantCulture) > 0,
+            o => o.Title.Substring(o.Count - 1) == "", o => DateTime.MinValue - TimeSpan.FromDays(o.Count + 1) < o.Due,
         ];
 
         foreach (var condition in falsehoods)
@@ -124,6 +125,21 @@ public sealed class GeneratedConditionTests(SharedPostgres postgres) : ParcelSin
         var cursor = (await query.Where(o => !o.Tags.Contains("x")).PageAsync(1)).Next;
         await RefusedAsync<DaybookException>("other conditions",
             () => query.Where(o => !o.Tags.Contains("y")).PageAsync(1, cursor).AsTask());
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), InlineData("memory"), InlineData("PostgreSQL")]
+    public async Task Bad_argument_fails_a_query_instead_of_matching_nothing(string sink)
+    {
+        var query = (await FillAsync(sink, Parcels(3))).Query();
+        Task Count(Expression<Func<Parcel, bool>> condition) => query.Where(condition).CountAsync().AsTask();
+        var position = -1;
+        var format = "Q";
+
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => Count(o => o.Title.Substring(position) == ""));
+        await Assert.ThrowsAsync<IndexOutOfRangeException>(() => Count(o => o.Title[position] == 'a'));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => Count(o => Math.Round(o.Price, position) > 0));
+        await Assert.ThrowsAsync<FormatException>(() => Count(o => o.Count.ToString(format, CultureInfo.InvariantCulture) == ""));
+        await Assert.ThrowsAsync<ArgumentException>(() => Count(o => o.Title.Replace("", "x") == ""));
     }
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(All))]

@@ -73,7 +73,10 @@ internal sealed class QueryOperands(QueryLambda query)
     }
 
     /// <summary>Runs a node on the values of its parts.</summary>
-    public static Func<object?[], object?> Function(Expression node, Expression[] parts)
+    /// <param name="node">The operator, member or call.</param>
+    /// <param name="parts">The expressions in it that the values replace.</param>
+    /// <param name="meansNull">Whether a further kind of error, with these values, gives null.</param>
+    public static Func<object?[], object?> Function(Expression node, Expression[] parts, Func<Exception, object?[], bool>? meansNull = null)
     {
         var run = new Lazy<Func<object?[], object?>>(() =>
             Compile(valueAt => Replace(node, each => Array.IndexOf(parts, each) is >= 0 and var at ? valueAt(at, each.Type) : null)));
@@ -89,8 +92,8 @@ internal sealed class QueryOperands(QueryLambda query)
             {
                 return compiled(values);
             }
-            catch (Exception error) when (error is ArithmeticException or ArgumentException or InvalidCastException
-                or IndexOutOfRangeException or FormatException)
+            catch (Exception error) when (error is ArithmeticException or ArgumentNullException or InvalidCastException
+                || meansNull?.Invoke(error, values) == true)
             {
                 return null;
             }
@@ -105,12 +108,23 @@ internal sealed class QueryOperands(QueryLambda query)
     {
         var operands = Array.ConvertAll(parts, Of);
         var name = (node as MemberExpression)?.Member.Name ?? (node as MethodCallExpression)?.Method.Name ?? node.NodeType.ToString();
-        var run = Function(node, parts);
+        var run = Function(node, parts, (error, values) => IsCausedByDocument(error, name, parts, values));
         var result = QueryOperand.Of(name, document => run(Array.ConvertAll(operands, operand => operand.Read(document))), null, operands);
         return node is MethodCallExpression call && call.Method.DeclaringType == typeof(string)
             ? TextPatterns.Call(name, operands, result)
             : TermsOf.Value(node, name, operands, result);
     }
+
+    /// <summary>A time beyond the calendar, or a text that is too short or malformed. A mistake in the query itself, such as a negative
+    /// position or a bad format, must fail it.</summary>
+    private bool IsCausedByDocument(Exception error, string name, Expression[] parts, object?[] values) => error switch
+    {
+        FormatException => name == nameof(int.Parse),
+        ArgumentOutOfRangeException when name.StartsWith("Add", StringComparison.Ordinal) || name == nameof(DateTime.Subtract) => true,
+        ArgumentOutOfRangeException or IndexOutOfRangeException =>
+            values[0] is string && !parts.Where((part, at) => values[at] is < 0 && !query.UsesDocument(part)).Any(),
+        _ => false,
+    };
 
     private QueryOperand Conditional(ConditionalExpression choice)
     {
